@@ -15,7 +15,7 @@ def report(title: str, since: float) -> None:
     print(f"{title}: {RECORDS * len(VALUE) / 1e6 / (time.monotonic() - since):.1f} MB/s")
 
 
-with lograft.connect(address) as cluster:
+with lograft.connect(address, discover=False) as cluster:
     for count in (WARM_UP_RECORDS, RECORDS):
         start = time.monotonic()
         for _ in range(count):
@@ -23,9 +23,9 @@ with lograft.connect(address) as cluster:
         cluster.flush()
     report("Python writes", start)
 
-    for count, _record in enumerate(cluster.subscribe(topic, buffer_bytes=8 << 20)):
+    for count, _record in enumerate(cluster.subscribe(topic)):
         if count == WARM_UP_RECORDS:
             start = time.monotonic()
         if count == WARM_UP_RECORDS + RECORDS:
             break
-    report("Python reads, with a buffer of 8 MiB", start)
+    report("Python reads", start)

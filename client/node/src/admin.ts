@@ -1,13 +1,12 @@
 // Creates and describes topics, groups and queues, by the native services. The connected broker relays to coordinators.
 
-import { type Connection, type Link, loadProtos, type Method, Retries } from "./connection";
+import { type Connection, type Link, loadProtos, type Method, metadataService, Retries } from "./connection";
 import type { GroupDescription, QueueDescription, TopicDescription } from "./descriptions";
 import { known, LograftError, ofFailure } from "./errors";
 import type { AdminServiceDefinition } from "./generated/lograft/v1/AdminService";
 import type { CommandQueueRequest } from "./generated/lograft/v1/CommandQueueRequest";
 import type { CreateQueueRequest } from "./generated/lograft/v1/CreateQueueRequest";
 import type { GroupServiceDefinition } from "./generated/lograft/v1/GroupService";
-import type { MetadataServiceDefinition } from "./generated/lograft/v1/MetadataService";
 import type { QueueServiceDefinition } from "./generated/lograft/v1/QueueService";
 import type { TopicDescription__Output } from "./generated/lograft/v1/TopicDescription";
 
@@ -153,10 +152,9 @@ let loaded: ReturnType<typeof loadProtos> | undefined;
 
 /** Most programs never need these files, so they are read at the first call. */
 function services() {
-  loaded ??= loadProtos("admin", "metadata", "group", "queue");
+  loaded ??= loadProtos("admin", "group", "queue");
   return {
     admin: loaded["lograft.v1.AdminService"] as unknown as AdminServiceDefinition,
-    metadata: loaded["lograft.v1.MetadataService"] as unknown as MetadataServiceDefinition,
     groups: loaded["lograft.v1.GroupService"] as unknown as GroupServiceDefinition,
     queues: loaded["lograft.v1.QueueService"] as unknown as QueueServiceDefinition,
   };
@@ -178,16 +176,16 @@ function allGood<Item extends { failure: Parameters<typeof ofFailure>[0] | null 
   return items;
 }
 
-async function findTopics(link: Link, names: string[], options: { includeLogState?: boolean } = {}): Promise<TopicDescription__Output[]> {
+export async function findTopics(link: Link, names: string[], options: { includeLogState?: boolean } = {}): Promise<TopicDescription__Output[]> {
   // Without a name, the broker would describe all topics.
-  return names.length === 0 ? [] : (await link.call(services().metadata.DescribeTopics, { names, ...options }, CALL_TIMEOUT_MS)).topics;
+  return names.length === 0 ? [] : (await link.call(metadataService.DescribeTopics, { names, ...options }, CALL_TIMEOUT_MS)).topics;
 }
 
 async function describeGroup(link: Link, name: string): Promise<GroupDescription> {
   const call = await coordinator(link, name);
   const [group] = allGood((await call(services().groups.DescribeGroups, { groupIds: [name] })).groups);
   const { offsets } = await call(services().groups.FetchOffsets, { groupId: name });
-  const listed = await link.call(services().metadata.ListTopics, {}, CALL_TIMEOUT_MS);
+  const listed = await link.call(metadataService.ListTopics, {}, CALL_TIMEOUT_MS);
   const names = new Map(listed.topics.map((topic) => [topic.topicId.toString("hex"), topic.name]));
   // Partitions of deleted topics are left out.
   const named = <At extends { topicId: Buffer; partition: number }>(places: At[]) =>

@@ -1,7 +1,7 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { Admin } from "./admin";
 import { Connection } from "./connection";
-import { known, LograftError } from "./errors";
+import { findBroker, followBrokers } from "./discovery";
+import { LograftError } from "./errors";
 import { Publisher } from "./publisher";
 import type { Message, Published } from "./records";
 import { readDirectory, type Security } from "./security";
@@ -20,10 +20,14 @@ export interface ConnectOptions {
   clientId?: string;
   /** For how long the brokers are tried again. Default: 10,000. */
   connectTimeoutMs?: number;
-  /** For how long a record or a transaction is retried. Default: 120,000. */
+  /** After how long a record or a transaction fails. Default: 120,000. */
   publishTimeoutMs?: number;
   /** How much memory the queued records may take before `publish` fails with BUSY. Default: 512 MiB. */
   publishBufferBytes?: number;
+  /** If false, only the given brokers are used, in their order. Default: true. */
+  discover?: boolean;
+  /** Connects through the web proxy that grpc_proxy, https_proxy or http_proxy names. Default: false. */
+  useProxy?: boolean;
   /** Is told of retries and of commits that failed. Default: console.warn. */
   onWarning?: (message: string) => void;
 }
@@ -37,6 +41,8 @@ export async function connect(options: ConnectOptions | string = {}): Promise<Cl
     connectTimeoutMs = 10_000,
     publishTimeoutMs = 120_000,
     publishBufferBytes = 512 << 20,
+    discover = true,
+    useProxy = false,
     onWarning = (message: string) => console.warn(`lograft: ${message}`),
   }: ConnectOptions = typeof options === "string" ? { brokers: options } : options;
   const addresses = (typeof brokers === "string" ? brokers.split(",") : brokers).map((each) => each.trim());
@@ -48,32 +54,10 @@ export async function connect(options: ConnectOptions | string = {}): Promise<Cl
   }
   if (!(publishBufferBytes > 0)) throw new LograftError("INVALID_CONFIG", `publishBufferBytes ${publishBufferBytes} is not above 0`);
   const currentSecurity = () => (typeof security === "string" ? readDirectory(security) : security);
-  const connection = new Connection(addresses, currentSecurity, clientId, onWarning);
+  const connection = new Connection(addresses, currentSecurity, clientId, onWarning, useProxy);
   await findBroker(connection, connectTimeoutMs);
+  if (discover) await followBrokers(connection);
   return new Cluster(connection, publishTimeoutMs, publishBufferBytes);
-}
-
-async function findBroker(connection: Connection, timeoutMs: number): Promise<void> {
-  const deadline = performance.now() + timeoutMs;
-  for (;;) {
-    const failures: string[] = [];
-    while (failures.length < connection.addresses.length) {
-      const link = connection.open();
-      try {
-        return await link.probe();
-      } catch (error) {
-        if (!known(error).retriable) throw error;
-        failures.push(known(error).message);
-        connection.avoid(link);
-      } finally {
-        link.close();
-      }
-    }
-    if (performance.now() >= deadline) {
-      throw new LograftError("UNAVAILABLE", `no broker answers at its gRPC port: ${failures.join("; ")}`);
-    }
-    await sleep(500);
-  }
 }
 
 /** A client of one cluster, made by {@link connect}. */
@@ -108,15 +92,17 @@ export class Cluster {
    */
   async publishAll(messages: Iterable<Message> | AsyncIterable<Message>): Promise<void> {
     const failures: unknown[] = [];
-    const outcome = { resolve() {}, reject: (error: unknown) => failures.push(error) };
+    let [added, written] = [0, 0];
+    const outcome = { resolve: () => written++, reject: (error: unknown) => failures.push(error) };
     try {
       for await (const message of messages) {
         while (!this.#publisher.hasRoom) await this.#publisher.progress();
         this.#publisher.add(message, outcome);
+        added++;
         if (failures.length > 0) break;
       }
     } finally {
-      await this.#publisher.flush();
+      while (written + failures.length < added) await this.#publisher.progress();
     }
     if (failures.length > 0) throw failures[0];
   }
@@ -149,10 +135,15 @@ export class Cluster {
     return this.#transactions.write(transactionalId, messages, options.group);
   }
 
-  /** Stops the subscriptions and workers, and waits for the queued records. Each loop then commits and ends by itself. */
-  async close(): Promise<void> {
+  /**
+   * Stops the subscriptions and workers, and waits for the queued records. Each loop then commits and ends by itself.
+   *
+   * @param options.timeoutMs the records that are not acknowledged after this time fail.
+   */
+  async close(options: { timeoutMs?: number } = {}): Promise<void> {
+    this.#connection.isClosed = true;
     for (const subscription of this.#subscriptions) subscription.stop();
     for (const worker of this.#workers) worker.stop();
-    await this.#publisher.close();
+    await this.#publisher.close(options.timeoutMs);
   }
 }

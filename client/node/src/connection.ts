@@ -6,6 +6,7 @@ import { Client, type ClientDuplexStream, credentials, Metadata, type MethodDefi
 import { loadSync, type PackageDefinition } from "@grpc/proto-loader";
 import { type LograftError, ofCall } from "./errors";
 import type { LogServiceDefinition } from "./generated/lograft/v1/LogService";
+import type { MetadataServiceDefinition } from "./generated/lograft/v1/MetadataService";
 import { RelayedCall } from "./relay";
 import { authorization, type Security, tlsOf } from "./security";
 import { QueuedStream } from "./stream";
@@ -16,7 +17,9 @@ export function loadProtos(...names: string[]): PackageDefinition {
   return loadSync(files, { includeDirs: [join(__dirname, "..", "proto")], longs: Number, enums: String, defaults: true });
 }
 
-export const logService = loadProtos("log_service")["lograft.v1.LogService"] as unknown as LogServiceDefinition;
+const protos = loadProtos("log_service", "metadata");
+export const logService = protos["lograft.v1.LogService"] as unknown as LogServiceDefinition;
+export const metadataService = protos["lograft.v1.MetadataService"] as unknown as MetadataServiceDefinition;
 
 const { version } = require("../package.json") as { version: string };
 
@@ -36,26 +39,28 @@ const PROBE_TIMEOUT_MS = 10_000;
 
 export type Method<Request, Response> = Pick<MethodDefinition<Request, Response>, "path" | "requestSerialize" | "responseDeserialize">;
 
-/** A connection to one broker. Closing it cancels its streams. */
+/** A connection to one broker. Closing it cancels its calls. */
 export class Link {
   readonly #client: Client;
   readonly #metadata = new Metadata();
-  readonly #streams: Array<{ cancel(): void }> = [];
+  readonly #calls = new Set<{ cancel(): void }>();
 
   constructor(
     readonly address: string,
     private readonly security: Security | undefined,
     private readonly clientId: string,
+    private readonly useProxy: boolean,
   ) {
     const login = security && authorization(security);
     if (login) this.#metadata.set("authorization", login);
     this.#metadata.set("lograft-client-id", clientId);
-    this.#client = new Client(address, security ? tlsOf(security) : credentials.createInsecure(), OPTIONS);
+    const options = { ...OPTIONS, "grpc.enable_http_proxy": Number(useProxy) };
+    this.#client = new Client(address, security ? tlsOf(security) : credentials.createInsecure(), options);
   }
 
   /** Opens an empty Publish stream, which checks TLS and credentials, and needs no ACL. */
-  async probe(): Promise<void> {
-    const stream = this.stream(logService.Publish, PROBE_TIMEOUT_MS);
+  async probe(timeoutMs: number): Promise<void> {
+    const stream = this.stream(logService.Publish, Math.min(timeoutMs, PROBE_TIMEOUT_MS));
     for (stream.finish(); !stream.hasEnded; stream.poll()) await stream.changed(PROBE_TIMEOUT_MS);
   }
 
@@ -63,9 +68,12 @@ export class Link {
     const { path, requestSerialize, responseDeserialize } = method;
     const options = { deadline: Date.now() + timeoutMs };
     return new Promise((resolve, reject) => {
-      this.#client.makeUnaryRequest(path, requestSerialize, responseDeserialize, request, this.#metadata, options, (error, response) =>
-        error ? reject(ofCall(error, this.address)) : resolve(response as Response),
-      );
+      const call = this.#client.makeUnaryRequest(path, requestSerialize, responseDeserialize, request, this.#metadata, options, (error, response) => {
+        this.#calls.delete(call);
+        if (error) reject(ofCall(error, this.address));
+        else resolve(response as Response);
+      });
+      this.#calls.add(call);
     });
   }
 
@@ -75,9 +83,9 @@ export class Link {
 
   /** A stream that the broker ends if this process freezes or its machine is lost, but not if the main thread is busy. */
   streamWithHeartbeats<Request, Response>(method: Method<Request, Response>): QueuedStream<Request, Response> {
-    const { address, security, clientId } = this;
-    const call = new RelayedCall({ address, security, clientId, path: method.path }, method);
-    this.#streams.push(call);
+    const { address, security, clientId, useProxy } = this;
+    const call = new RelayedCall({ address, security, clientId, useProxy, path: method.path }, method);
+    this.#calls.add(call);
     return new QueuedStream(call, address);
   }
 
@@ -90,37 +98,55 @@ export class Link {
     const { path, requestSerialize, responseDeserialize } = method;
     const options = { deadline: Date.now() + timeoutMs };
     const call = this.#client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize, this.#metadata, options);
-    this.#streams.push(call);
+    this.#calls.add(call);
     // gRPC would wait for minutes at a machine that drops packets.
     this.#client.waitForReady(Date.now() + CONNECT_TIMEOUT_MS, (late) => late && call.cancel());
     return call;
   }
 
   close(): void {
-    for (const stream of this.#streams) stream.cancel();
+    for (const call of this.#calls) call.cancel();
     this.#client.close();
   }
 }
 
 /** The brokers of a cluster, and which of them to try next. */
 export class Connection {
-  #index = 0;
+  isClosed = false;
+  /** True until brokers are learned, and again once one has failed. */
+  isOutdated = true;
+  /** The first is the one in use. */
+  #addresses: readonly string[];
 
   constructor(
-    readonly addresses: readonly string[],
+    readonly listed: readonly string[],
     private readonly security: () => Security | undefined,
     private readonly clientId: string,
     readonly warn: (message: string) => void,
-  ) {}
+    private readonly useProxy = false,
+  ) {
+    this.#addresses = listed;
+  }
+
+  get address(): string {
+    return this.#addresses[0];
+  }
 
   /** A new link, with the credentials as they are now. The caller closes it. */
-  open(): Link {
-    return new Link(this.addresses[this.#index], this.security(), this.clientId);
+  open(address = this.address): Link {
+    return new Link(address, this.security(), this.clientId, this.useProxy);
+  }
+
+  /** Later links go to these brokers, and to the listed ones if all of them fail. */
+  prefer(learned: readonly string[]): void {
+    this.#addresses = [...new Set([...learned, ...this.listed])];
+    this.isOutdated = false;
   }
 
   /** Moves on to the next broker, unless another stream has done so already. */
   avoid(link: Link): void {
-    if (this.addresses[this.#index] === link.address) this.#index = (this.#index + 1) % this.addresses.length;
+    this.isOutdated = true;
+    if (this.address === link.address) this.#addresses = [...this.#addresses.slice(1), link.address];
   }
 }
 
@@ -142,9 +168,14 @@ export class Retries {
   }
 
   async pause(what: string, error: LograftError): Promise<void> {
+    await sleep(this.pauseMs(what, error));
+  }
+
+  /** Counts a failure, and returns how long to wait. */
+  pauseMs(what: string, error: LograftError): number {
     // The first failure and every 30th are worth a warning.
     if (this.#failures++ % 30 === 0) this.warn(`${what} is retried: ${error.message}`);
     this.#hasWorked = false;
-    await sleep(Math.min(1000, 25 * 2 ** this.#failures) * (0.5 + Math.random() / 2));
+    return Math.min(1000, 25 * 2 ** this.#failures) * (0.5 + Math.random() / 2);
   }
 }

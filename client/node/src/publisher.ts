@@ -1,48 +1,24 @@
 import { randomUUID } from "node:crypto";
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { type Connection, Retries } from "./connection";
-import { known, LograftError, ofFailure, refusesProducer, refusesStream } from "./errors";
-import type { PublishOneRequest } from "./generated/lograft/v1/PublishOneRequest";
-import type { PublishResponse__Output } from "./generated/lograft/v1/PublishResponse";
-import { inBatches, oneByOne, type PublishStream } from "./publish-streams";
+import { LograftError } from "./errors";
+import { Outbox } from "./outbox";
+import { PublishStream } from "./publish-stream";
 import { type Message, type Published, sizeOf, toWire } from "./records";
+import type { Outcome } from "./send-window";
 
-const BATCH_RECORDS = 1000;
-const BATCH_BYTES = 512 << 10;
-// The records of a batch share a deadline, so they must be of about one age.
-const BATCH_MS = 1000;
-// No timer delays a record. Batches grow while this many wait for their response.
-const IN_FLIGHT_MAX = 5;
-// A full batch gains nothing by waiting, and a long link needs many.
-const FULL_IN_FLIGHT_MAX = 16;
-const ROOM_RECORDS = 10_000;
-const ROOM_BYTES = 32 << 20;
 // About what the objects of a queued record take.
 const RECORD_OVERHEAD_BYTES = 500;
 // A larger request would end the whole stream.
 const RECORD_BYTES_MAX = (16 << 20) - 1024;
+const TICK_MS = 100;
 // An open stream keeps the process alive, so an idle one is closed.
 const IDLE_MS = 5_000;
-// Sequences from here on tell brokers that the name ends with this process, so they may forget it after ten idle minutes.
-const TEMPORARY_FROM = 0x3a5c_8000_0000;
-const TEMPORARY_TIMEOUT_MS_MAX = 300_000;
+// A broker answers each record within 30 seconds, if only with a failure.
+const SILENT_MS = 45_000;
 
-/** Is told the outcome of a record, once. */
-export interface Outcome {
-  resolve(published: Published): void;
-  reject(error: unknown): void;
-}
-
-interface Batch {
-  firstSequence: number;
-  openedAt: number;
-  records: PublishOneRequest[];
-  outcomes: Outcome[];
-  size: number;
-  /** How many records, from the first on, have their outcome. */
-  settled: number;
-  mayBeWritten?: boolean;
-}
+const active = new Set<Publisher>();
+// Only process.exit() and a crash end a process with queued records. No promise settles after either.
+process.on("exit", () => active.forEach((publisher) => publisher.warnOfExit()));
 
 /**
  * Writes records in batches, in order and once each, through the failures of brokers. It is a named producer with a
@@ -50,27 +26,27 @@ interface Batch {
  */
 export class Publisher {
   readonly #name = `node-${randomUUID()}`;
-  /** Those with records that have no outcome, oldest first. */
-  readonly #batches: Batch[] = [];
-  /** How many of the batches were sent on the current stream. */
-  #inFlight = 0;
-  /** The last batch, if it has never been sent. */
-  #filling?: Batch;
-  #sequence = 0;
-  #settled = 0;
-  #bytes = 0;
-  #waiters: Array<() => void> = [];
+  readonly #outbox: Outbox;
+  readonly #retries: Retries;
+  readonly #waiters: Array<() => void> = [];
   #stream?: PublishStream;
   #takesBatches = true;
-  #running?: Promise<void>;
-  #isClosed = false;
+  #cause?: LograftError;
+  #heardAt = 0;
+  #reopenAt = 0;
+  #tickAt = 0;
+  /** Is set once the publisher is closing. */
+  #giveUpAt?: number;
+  #ticks?: NodeJS.Timeout;
+  #nextStep?: NodeJS.Immediate;
 
   constructor(
     private readonly connection: Connection,
-    private readonly timeoutMs: number,
+    timeoutMs: number,
     private readonly bufferBytes: number,
   ) {
-    if (timeoutMs <= TEMPORARY_TIMEOUT_MS_MAX) this.#sequence = this.#settled = TEMPORARY_FROM;
+    this.#outbox = new Outbox(timeoutMs);
+    this.#retries = new Retries(connection.warn);
   }
 
   publish(message: Message): Promise<Published> {
@@ -79,155 +55,134 @@ export class Publisher {
 
   /** Throws at once for a record that cannot be queued. */
   add(message: Message, outcome: Outcome): void {
-    if (this.#isClosed) throw new Error("the cluster is closed");
+    if (this.#giveUpAt !== undefined) throw new Error("the cluster is closed");
     const record = toWire(message);
     const size = sizeOf(record);
     if (size > RECORD_BYTES_MAX) {
       throw new LograftError("RECORD_TOO_LARGE", `the record has ${size} bytes; the limit is ${RECORD_BYTES_MAX}`);
     }
-    if (this.#heldBytes >= this.bufferBytes) {
+    if (this.#isFull) {
       const cure = "await earlier records, use publishAll, or raise publishBufferBytes";
-      throw new LograftError("BUSY", `the ${this.#sequence - this.#settled} queued records fill the buffer of ${this.bufferBytes} bytes; ${cure}`);
+      throw new LograftError("BUSY", `the ${this.#outbox.count} queued records fill the buffer of ${this.bufferBytes} bytes; ${cure}`);
     }
-    this.#sequence++;
-    this.#bytes += size;
-    const now = performance.now();
-    let batch = this.#filling;
-    if (!batch || batch.records.length === BATCH_RECORDS || batch.size + size > BATCH_BYTES || now - batch.openedAt > BATCH_MS) {
-      batch = this.#filling = { firstSequence: this.#sequence, openedAt: now, records: [], outcomes: [], size: 0, settled: 0 };
-      this.#batches.push(batch);
-      this.#stream?.wake();
-    }
-    batch.records.push(record);
-    batch.outcomes.push(outcome);
-    batch.size += size;
-    this.#running ??= this.#run();
+    this.#outbox.add({ topic: message.topic, record, size, outcome, at: performance.now() });
+    this.#wake();
   }
 
   /** False while a source that can wait should add no more. */
   get hasRoom(): boolean {
-    return this.#sequence - this.#settled < ROOM_RECORDS && this.#bytes < ROOM_BYTES && this.#heldBytes < this.bufferBytes;
+    return this.#outbox.hasRoom && !this.#isFull;
   }
 
-  get #heldBytes(): number {
-    return this.#bytes + (this.#sequence - this.#settled) * RECORD_OVERHEAD_BYTES;
+  get #isFull(): boolean {
+    return this.#outbox.bytes + this.#outbox.count * RECORD_OVERHEAD_BYTES >= this.bufferBytes;
   }
 
-  async flush(): Promise<void> {
-    for (const last = this.#sequence; this.#settled < last; ) await this.progress();
+  /** Takes no more records, and fails those that are left after the timeout. */
+  async close(timeoutMs = Infinity): Promise<void> {
+    this.#giveUpAt = Math.min(performance.now() + timeoutMs, this.#giveUpAt ?? Infinity);
+    this.#wake();
+    while (active.has(this)) await this.progress();
   }
 
-  async close(): Promise<void> {
-    this.#isClosed = true;
-    this.#stream?.wake();
-    await this.#running;
-  }
-
-  /** Waits until more records have their outcome. */
+  /** Waits until more records may have their outcome. Only while some have none. */
   progress(): Promise<void> {
     return new Promise((resolve) => this.#waiters.push(resolve));
   }
 
-  async #run(): Promise<void> {
-    const retries = new Retries(this.connection.warn);
-    await nextTurn();
-    while (this.#batches.length > 0) {
-      try {
-        await this.#serve(retries);
-      } catch (error) {
-        if (error instanceof LograftError && error.code === "UNSUPPORTED_VERSION" && this.#takesBatches) {
-          this.#takesBatches = false;
-        } else if (error instanceof LograftError && retries.allows(error)) {
-          this.#takesBatches = true; // The next broker may be newer.
-          const reason = `no acknowledgement within ${this.timeoutMs} ms, so it may be written: ${error.message}`;
-          const inDoubt = new LograftError("OUTCOME_UNKNOWN", reason);
-          this.#giveUp(performance.now(), inDoubt, refusesStream(error) ? error : inDoubt);
-          await retries.pause("publishing", error);
-        } else {
-          this.#giveUp(Infinity, error);
-        }
-      }
-    }
-    this.#running = undefined;
+  warnOfExit(): void {
+    const { count } = this.#outbox;
+    if (count > 0) this.connection.warn(`the process exits, and ${count} unacknowledged records may be lost; await cluster.close() first`);
   }
 
-  /** How many of the batches may be in flight. Only the last one can still grow. */
-  #sendable(): number {
-    const count = this.#batches.length;
-    return count <= IN_FLIGHT_MAX ? count : Math.min(FULL_IN_FLIGHT_MAX, count - 1);
+  /** What the application publishes in this turn of the event loop goes out together. */
+  #wake(): void {
+    if (this.#nextStep) return;
+    this.#nextStep = setImmediate(() => this.#step(performance.now()));
+    this.#ticks ??= setInterval(() => this.#wake(), TICK_MS);
+    active.add(this);
   }
 
-  /** Sends all queued records on a new stream, until it is idle or fails. */
-  async #serve(retries: Retries): Promise<void> {
-    const link = this.connection.open();
-    const stream = (this.#takesBatches ? inBatches : oneByOne)(link);
-    this.#stream = stream;
-    let producerName = this.#name;
-    let isAnswered = false;
-    // After a failure the stream may refuse that partition for good, so further records take a new one.
-    let isSpent = false;
+  #step(now: number): void {
+    this.#nextStep = undefined;
+    const outbox = this.#outbox;
     try {
-      while (this.#inFlight > 0 || (!isSpent && this.#batches.length > 0)) {
-        for (; !isSpent && this.#inFlight < this.#sendable(); producerName = "") {
-          const batch = this.#batches[this.#inFlight++];
-          if (batch === this.#filling) this.#filling = undefined;
-          stream.send(producerName, batch.firstSequence + batch.settled, batch.records.slice(batch.settled));
-        }
-        await stream.changed(IDLE_MS);
-        for (let results = stream.poll(); results; results = stream.poll()) {
-          isAnswered = true;
-          for (const result of results) isSpent = !this.#onResult(result) || isSpent;
-          retries.succeeded();
-        }
-        if (stream.hasEnded()) throw new LograftError("UNAVAILABLE", `${link.address} ended the stream`);
-        if (this.#batches.length === 0 && !this.#isClosed) await stream.changed(IDLE_MS);
-        // What the application publishes in this turn of the event loop goes into one batch.
-        await nextTurn();
-      }
+      this.#checkStream(now);
+      if (outbox.count > 0 && now >= this.#reopenAt) this.#send(now);
     } catch (error) {
-      if (isAnswered || !refusesStream(error)) {
-        for (const batch of this.#batches.slice(0, this.#inFlight)) batch.mayBeWritten = true;
-      }
-      if (known(error).retriable) this.connection.avoid(link);
-      throw error;
-    } finally {
-      this.#stream = undefined;
-      this.#inFlight = 0;
-      link.close();
+      this.#recover(error);
+    }
+    if (now >= this.#tickAt) {
+      this.#tickAt = now + TICK_MS / 2;
+      outbox.onTick(now, this.#cause);
+    }
+    if (now >= (this.#giveUpAt ?? Infinity)) outbox.giveUp(Infinity, "before the cluster was closed", this.#cause);
+    if (outbox.count === 0 && (!this.#stream || this.#giveUpAt !== undefined || now - this.#heardAt >= IDLE_MS)) {
+      this.#disconnect();
+      clearInterval(this.#ticks);
+      this.#ticks = undefined;
+      active.delete(this);
+    }
+    for (const wake of this.#waiters.splice(0)) wake();
+  }
+
+  #checkStream(now: number): void {
+    const stream = this.#stream;
+    if (this.#outbox.window.isDrained) {
+      if (stream?.toRetry) throw stream.toRetry;
+      if (stream?.isSpent) this.#disconnect();
+    } else if (now - this.#heardAt >= SILENT_MS) {
+      throw new LograftError("REQUEST_TIMED_OUT", `${stream?.link.address} answered nothing for ${SILENT_MS} ms`);
     }
   }
 
-  /** True if the record was written. Throws a retriable failure, from which on all records are resent. */
-  #onResult({ failure, partition, offset }: PublishResponse__Output): boolean {
-    const error = failure && ofFailure(failure);
-    const { records, settled, mayBeWritten } = this.#batches[0];
-    const takesRefusal = this.timeoutMs <= TEMPORARY_TIMEOUT_MS_MAX && !mayBeWritten;
-    if (error?.retriable && !(takesRefusal && refusesProducer(error))) throw error;
-    const outcome = this.#settleOldest();
-    if (error) outcome.reject(error);
-    else outcome.resolve({ topic: records[settled].topic ?? "", partition, offset: offset < 0 ? null : offset });
-    return !error;
+  #send(now: number): void {
+    const { window } = this.#outbox;
+    const stream = (this.#stream ??= this.#connect());
+    if (window.isDrained) this.#heardAt = now;
+    const topics = stream.isDescribing ? [] : this.#outbox.topicsToDescribe(now);
+    if (topics.length > 0) stream.describe(topics);
+    if (stream.isSpent) return;
+    for (let request = window.nextRequest(); request; request = window.nextRequest()) stream.send(request);
   }
 
-  /** Fails the records whose deadline is before `due`. */
-  #giveUp(due: number, error: unknown, ifNotWritten = error): void {
-    while (this.#batches.length > 0 && this.#batches[0].openedAt + this.timeoutMs <= due) {
-      const { mayBeWritten } = this.#batches[0];
-      this.#settleOldest().reject(mayBeWritten ? error : ifNotWritten);
-    }
+  #connect(): PublishStream {
+    const stream: PublishStream = new PublishStream(this.connection.open(), this.#takesBatches, this.#name, {
+      answered: (response) => {
+        this.#cause = stream.toRetry = this.#outbox.onResponse(response) ?? stream.toRetry;
+        this.#heardAt = performance.now();
+        if (!stream.toRetry) this.#retries.succeeded();
+        this.#wake();
+      },
+      described: (topics) => {
+        for (const topic of topics) this.#outbox.onDescribed(topic, performance.now());
+        this.#wake();
+      },
+      failed: (error) => this.#recover(error),
+    });
+    return stream;
   }
 
-  #settleOldest(): Outcome {
-    const batch = this.#batches[0];
-    const outcome = batch.outcomes[batch.settled++];
-    this.#settled++;
-    if (batch.settled === batch.records.length) {
-      this.#batches.shift();
-      this.#inFlight = Math.max(0, this.#inFlight - 1);
-      this.#bytes -= batch.size;
-      if (batch === this.#filling) this.#filling = undefined;
-      for (const wake of this.#waiters.splice(0)) wake();
+  #recover(thrown: unknown): void {
+    const error = thrown instanceof LograftError ? thrown : new LograftError("INTERNAL", String(thrown));
+    if (this.#stream && error.retriable) this.connection.avoid(this.#stream.link);
+    this.#disconnect();
+    if (error.code === "UNSUPPORTED_VERSION" && this.#takesBatches) {
+      this.#takesBatches = false;
+    } else if (this.#retries.allows(error)) {
+      this.#takesBatches = true; // The next broker may be newer.
+      this.#cause = error.retriable ? error : undefined;
+      this.#reopenAt = performance.now() + this.#retries.pauseMs("publishing", error);
+    } else {
+      this.#outbox.giveUp(Infinity, "at all", error);
     }
-    return outcome;
+    this.#wake();
+  }
+
+  #disconnect(): void {
+    if (!this.#stream) return;
+    this.#stream.close();
+    this.#outbox.onStreamEnd(this.#stream);
+    this.#stream = undefined;
   }
 }

@@ -1,3 +1,4 @@
+import type { GrowingCredit } from "./credit";
 import { type LograftError, ofFailure } from "./errors";
 import type { SubscribeRequest } from "./generated/lograft/v1/SubscribeRequest";
 import type { SubscribeResponse__Output as Response } from "./generated/lograft/v1/SubscribeResponse";
@@ -36,10 +37,11 @@ export class Reading {
     private readonly send: (request: SubscribeRequest) => void,
     private readonly hasGroup: boolean,
     private readonly warn: (message: string) => void,
+    private readonly credit?: GrowingCredit,
   ) {}
 
   /** Must not be called while the application handles a record, because it may release that partition. */
-  onResponse({ records, creditUsed, membership, assigned, revoked, committed, lost }: Response): void {
+  onResponse({ records, creditUsed, membership, assigned, revoked, committed, lost, warning }: Response): void {
     if (records.length > 0) {
       // Older brokers do not say how much credit a response took. Too much credit only makes the buffer larger.
       this.#deliveries.push({ records, membership, credit: creditUsed || generousSize(records) });
@@ -57,6 +59,7 @@ export class Reading {
       this.warn(`${lost.length} partitions were lost; their uncommitted records are delivered again`);
       this.#drop(lost);
     }
+    if (warning) this.warn(warning);
   }
 
   onCommitted(results: Response["committed"]): void {
@@ -73,10 +76,11 @@ export class Reading {
   }
 
   /** Up to `count` records of one response. The records taken before count as handled or dropped. */
-  take(count: number): LogRecord[] {
+  take(count: number, now: number): LogRecord[] {
     while (this.#deliveries[0]?.records.length === 0) {
       this.commit();
-      this.send({ creditBytes: this.#deliveries.shift()?.credit });
+      const [{ credit: used }] = this.#deliveries.splice(0, 1);
+      this.send({ creditBytes: this.credit?.refill(used, now, this.#deliveries.length === 0) ?? used });
     }
     if (this.#deliveries.length === 0) return [];
     this.membership = this.#deliveries[0].membership;

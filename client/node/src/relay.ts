@@ -13,6 +13,7 @@ export interface Destination {
   address: string;
   security: Security | undefined;
   clientId: string;
+  useProxy: boolean;
   path: string;
 }
 

@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { type Connection, type Link, logService, Retries } from "./connection";
+import { GrowingCredit, INITIAL_BYTES } from "./credit";
 import { known, LograftError } from "./errors";
 import type { SubscribeRequest } from "./generated/lograft/v1/SubscribeRequest";
 import type { SubscribeResponse__Output as Response } from "./generated/lograft/v1/SubscribeResponse";
@@ -26,7 +27,7 @@ export interface SubscribeOptions {
   positions?: readonly Position[];
   /** Also reads the records of open and aborted transactions. */
   uncommitted?: boolean;
-  /** How much the broker may send ahead. Default: 1 MiB. */
+  /** How much the broker may send ahead. By default that grows with the link, from 1 MiB to 16 MiB. */
   bufferBytes?: number;
   /** How long a rebalance waits for the record that you are handling. Default: 30,000. At most 60,000. */
   releaseTimeoutMs?: number;
@@ -151,7 +152,7 @@ export class Subscription implements AsyncIterable<LogRecord> {
         session.reading.commit();
         this.#commitDue = performance.now() + COMMIT_INTERVAL_MS;
       }
-      const records = session.reading.take(count);
+      const records = session.reading.take(count, performance.now());
       if (records.length === 0) await session.stream.changed(4 * TURN_MS);
       return records;
     } catch (error) {
@@ -164,7 +165,8 @@ export class Subscription implements AsyncIterable<LogRecord> {
     const { group, pattern, start = "earliest", uncommitted, bufferBytes, releaseTimeoutMs } = this.#options;
     const link = this.#connection.open();
     const stream = link.stream(logService.Subscribe);
-    const reading = new Reading((request) => stream.send(request), Boolean(group), this.#connection.warn);
+    const credit = bufferBytes === undefined ? new GrowingCredit() : undefined;
+    const reading = new Reading((request) => stream.send(request), Boolean(group), this.#connection.warn, credit);
     this.#session = { link, stream, reading, deferred: [] };
     stream.send({
       start: {
@@ -172,10 +174,11 @@ export class Subscription implements AsyncIterable<LogRecord> {
         group,
         topicPattern: pattern,
         offsetReset: RESETS[start],
+        warnings: true,
         resolvePositions: start === "latest",
         positions: [...this.#positions],
         isolation: uncommitted ? "ISOLATION_LEVEL_UNCOMMITTED" : "ISOLATION_LEVEL_COMMITTED",
-        creditBytes: bufferBytes ?? 1 << 20,
+        creditBytes: bufferBytes ?? INITIAL_BYTES,
         releaseTimeoutMs: group ? (releaseTimeoutMs ?? 30_000) : 0,
         transactional: this.#isTransactional,
       },

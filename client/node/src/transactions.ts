@@ -10,8 +10,8 @@ import { type Message, type Published, toWire } from "./records";
 const TIMEOUT_MS = 90_000;
 const OPEN_OUTCOMES = ["OUTCOME_UNKNOWN", "UNAVAILABLE", "REQUEST_TIMED_OUT"];
 
-export function transact(link: Link, request: TransactRequest): Promise<TransactResponse__Output> {
-  return link.call(logService.Transact, request, TIMEOUT_MS);
+export function transact(link: Link, request: TransactRequest, timeoutMs = TIMEOUT_MS): Promise<TransactResponse__Output> {
+  return link.call(logService.Transact, request, Math.min(timeoutMs, TIMEOUT_MS));
 }
 
 /**
@@ -31,6 +31,8 @@ export class Transactions {
     const records = [...messages].map(toWire);
     const retries = new Retries(this.connection.warn);
     const deadline = performance.now() + this.timeoutMs;
+    // The last attempt still gets a second.
+    const leftMs = () => Math.max(1000, Math.ceil(deadline - performance.now()));
     let request: TransactRequest = { transactionalId, records };
     let mayBeWritten = false;
     for (;;) {
@@ -38,7 +40,7 @@ export class Transactions {
       let isSent = false;
       let failure: LograftError;
       try {
-        await link.probe();
+        await link.probe(leftMs());
         if (group && records.length > 0 && !mayBeWritten) {
           const topic = records[0].topic ?? "";
           const offset = Math.max(await committedOffset(link, group, topic, 0), this.#numbers.get(group) ?? 0) + 1;
@@ -46,7 +48,7 @@ export class Transactions {
           request = { ...request, group, commits: [{ topic, partition: 0, offset }] };
         }
         isSent = true;
-        const { duplicate, records: places } = await transact(link, request);
+        const { duplicate, records: places } = await transact(link, request, leftMs());
         if (duplicate && !mayBeWritten) throw new LograftError("TRANSACTION_ABORTED", `another transaction was counted in group '${group}'`);
         return records.map(({ topic = "", partition = -1 }, i) =>
           duplicate ? { topic, partition, offset: null } : { topic, partition: places[i].partition, offset: places[i].offset },

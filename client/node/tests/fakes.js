@@ -4,6 +4,8 @@ const { EventEmitter } = require("node:events");
 const { status } = require("@grpc/grpc-js");
 const { QueuedStream } = require("../dist/stream");
 
+exports.described = (name, count) => ({ name, partitions: Array(count).fill({ leader: 1 }) });
+
 /** Has one script for each link that is opened. A script gets each request, and the means to answer or to die. */
 exports.scriptedConnection = (...scripts) => {
   const links = scripts.map((script) => {
@@ -20,7 +22,8 @@ exports.scriptedConnection = (...scripts) => {
     };
     call.end = () => setImmediate(() => call.emit("end") && call.emit("status", { code: status.OK }));
     const stream = () => new QueuedStream(call, "broker:7400");
-    return { requests, address: "broker:7400", stream, streamWithHeartbeats: stream, close() {} };
+    const describe = async (_, { names }) => ({ topics: names.map((name) => exports.described(name, 1)) });
+    return { requests, call: describe, address: "broker:7400", stream, streamWithHeartbeats: stream, close() {} };
   });
   const unopened = [...links];
   const avoided = [];

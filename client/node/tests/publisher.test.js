@@ -1,4 +1,5 @@
 const assert = require("node:assert/strict");
+const { execFileSync } = require("node:child_process");
 const { test } = require("node:test");
 const { status } = require("@grpc/grpc-js");
 const { Publisher } = require("../dist/publisher");
@@ -7,12 +8,15 @@ const { scriptedConnection } = require("./fakes");
 const MESSAGE = { topic: "orders", value: "x" };
 const refusal = (code, message = "") => ({ failure: { code: `ERROR_CODE_${code}`, message } });
 /** Writes each record at the offset of its sequence, unless that has a refusal. */
-const answers = (refusals = {}) => ({ firstSequence, records }, broker) =>
-  broker.answer({ results: records.map((_, i) => refusals[firstSequence + i] ?? { partition: 0, offset: firstSequence + i }) });
+const answers = (refusals = {}) => ({ correlationId, firstSequence, records }, broker) => {
+  const results = records.map((_, i) => ({ correlationId: i, partition: 0, offset: firstSequence + i, ...refusals[firstSequence + i] }));
+  broker.answer({ correlationId, results, failedCount: results.filter(({ failure }) => failure).length });
+};
 const sent = (link) => link.requests.map(({ firstSequence, records }) => [firstSequence, records.length]);
 
-async function offsets(connection, count, { timeoutMs = 600_000, bufferBytes = 1 << 30, message = MESSAGE } = {}) {
+async function offsets(connection, count, { timeoutMs = 600_000, bufferBytes = 1 << 30, message = MESSAGE, retries = true } = {}) {
   const publisher = new Publisher(connection, timeoutMs, bufferBytes);
+  if (!retries) connection.avoid = () => publisher.close(0);
   const all = Promise.allSettled(Array.from({ length: count }, () => publisher.publish(message)));
   const [outcomes] = await Promise.all([all, publisher.close()]);
   return outcomes.map(({ value, reason }) => value?.offset ?? reason.message);
@@ -61,7 +65,7 @@ test("records after a refusal take a new stream", async () => {
 });
 
 test("a broker without batches gets single records", async () => {
-  const writesOne = ({ sequence }, broker) => broker.answer({ partition: 0, offset: sequence });
+  const writesOne = ({ correlationId, sequence }, broker) => broker.answer({ correlationId, partition: 0, offset: sequence });
   const connection = scriptedConnection((_, broker) => broker.die(status.UNIMPLEMENTED), writesOne);
 
   assert.deepEqual(await offsets(connection, 3), [1, 2, 3]);
@@ -77,16 +81,22 @@ test("a full buffer refuses further records at once", async () => {
 });
 
 test("a record that runs out of time may be written", async () => {
-  const [outcome] = await offsets(scriptedConnection((_, broker) => broker.die()), 1, { timeoutMs: 0 });
+  const [outcome] = await offsets(scriptedConnection((_, broker) => broker.die()), 1, { retries: false });
 
   assert.match(outcome, /^OUTCOME_UNKNOWN/);
 });
 
 test("a record whose stream is refused is not written", async () => {
-  const refused = (limit) => offsets(scriptedConnection((_, broker) => broker.refuse(`full (limit ${limit})`)), 1, { timeoutMs: 0 });
+  const refused = (limit) => offsets(scriptedConnection((_, broker) => broker.refuse(`full (limit ${limit})`)), 1, { retries: false });
 
   assert.match((await refused("publish-streams"))[0], /^BUSY/);
   assert.match((await refused("request-memory"))[0], /^OUTCOME_UNKNOWN/);
+});
+
+test("process.exit() names the records that it may lose", () => {
+  const program = `new (require("../dist/publisher").Publisher)({ warn: console.log }, 1000, 1000).publish(${JSON.stringify(MESSAGE)}); process.exit()`;
+
+  assert.match(execFileSync(process.execPath, ["-e", program], { cwd: __dirname, encoding: "utf8" }), /1 unacknowledged records may be lost/);
 });
 
 test("with the default timeout, sequences mark the name as temporary", async () => {

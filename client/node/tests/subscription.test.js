@@ -1,5 +1,6 @@
 const assert = require("node:assert/strict");
 const { test } = require("node:test");
+const { GrowingCredit } = require("../dist/credit");
 const { Reading } = require("../dist/reading");
 const { Subscription } = require("../dist/subscription");
 const { scriptedConnection } = require("./fakes");
@@ -27,6 +28,21 @@ test("credit goes back once all records of a response are handled", () => {
 
   assert.deepEqual(reading.take(1), []);
   assert.deepEqual(sent, [{ creditBytes: 77 }]);
+});
+
+test("the window grows only for a fast application that has to wait", () => {
+  const windowMib = (msForAMib, isBuffered) => {
+    let mib = 1;
+    const reading = new Reading(({ creditBytes }) => (mib += (creditBytes >> 20) - 1), false, () => {}, new GrowingCredit());
+    for (let step = 0; step < 100; step++) {
+      reading.onResponse({ ...records([step]), creditUsed: 1 << 20 });
+      reading.take(1, step * msForAMib);
+      if (!isBuffered) reading.take(1, step * msForAMib);
+    }
+    return mib;
+  };
+
+  assert.deepEqual([windowMib(60, false), windowMib(2000, false), windowMib(60, true)], [16, 1, 1]);
 });
 
 test("a revoked partition is committed and released, and its credit goes back", () => {

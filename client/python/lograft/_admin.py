@@ -275,6 +275,6 @@ def _command(
 
 def _lag(offset: int, partition: metadata_pb2.PartitionDescription) -> int:
     """Leaves out the offsets that a restore or a failover has skipped."""
-    end = partition.log_state.high_watermark
-    bounds = [min(max(bound, offset), end) for bound in partition.offset_gaps]
+    end: int = partition.log_state.high_watermark
+    bounds: list[int] = [min(max(bound, offset), end) for bound in partition.offset_gaps]
     return max(0, end - offset) - sum(bounds[1::2]) + sum(bounds[::2])

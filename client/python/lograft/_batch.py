@@ -1,70 +1,79 @@
-"""The records that go out in one request, and their futures."""
+"""Records of one partition that go out together, and their futures."""
 
+import functools
 import threading
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from concurrent.futures import Future
 from typing import TYPE_CHECKING, Union
 
 from ._errors import LograftError
-from ._records import Published
+from ._records import Partition, Published
 from .v1 import log_service_pb2 as log
 
 Outcome = Union[log.PublishResponse, LograftError]
 
+BATCH_RECORDS = 1_000
+BATCH_BYTES = 512 << 10
+
+
+def running_future() -> "Future[Published]":
+    future: Future[Published] = Future()
+    future.set_running_or_notify_cancel()  # A record cannot be taken back.
+    return future
+
 
 class Batch:
-    """Records with consecutive sequences. The publisher adds them under its lock, and settles them in order."""
+    """The publisher adds records under its lock until the batch is first sent, and settles them in order."""
 
-    def __init__(self, first_sequence: int, opened_at: float) -> None:
+    def __init__(self, partition: Partition, number: int, opened_at: float) -> None:
+        self.partition = partition
+        self.number = number
+        """That of its first record, among all of the publisher."""
         self.opened_at = opened_at
-        self.count = 0
+        self.sequence = 0
+        """That of the first record without an outcome, or 0 before the batch is sent. The others follow without a gap."""
+        self.unsettled = 0
         self.size = 0
         self.may_be_written = False
-        self._first_sequence = first_sequence
+        self.senders: set[object] = set()
         self._encoded: list[bytes] = []
-        self._topics: list[str] = []
         self._lock = threading.RLock()
         """Guards the outcomes and the futures, which any thread may look at."""
-        self._outcomes: Sequence[Outcome] = ()
+        self._outcomes: list[Outcome] = []
         self._watched: dict[int, Future[Published]] = {}
 
-    @property
-    def unsettled(self) -> int:
-        return self.count - len(self._outcomes)
+    def add(self, framed: bytes, size: int, sender: object, future: "Future[Published] | None") -> "Future[Published]":
+        """Makes a future for the record, unless it has one."""
+        index = self.unsettled
+        self._encoded.append(framed)
+        self.senders.add(sender)
+        self.size += size
+        self.unsettled += 1
+        return _LazyFuture(self, index) if future is None else self._watched.setdefault(index, future)
 
-    def add(self, topic: str, encoded: bytes) -> "Future[Published]":
-        self._encoded.append(encoded)
-        self._topics.append(topic)
-        self.size += len(encoded)
-        self.count += 1
-        return _LazyFuture(self, self.count - 1)
+    def encoded(self) -> bytes:
+        """The records without an outcome."""
+        return b"".join(self._encoded)
 
-    def request(self, producer_name: str) -> log.PublishBatchRequest:
-        """For the records without an outcome."""
-        settled = len(self._outcomes)
-        # Protobuf reads messages that follow each other as one, with all of their records.
-        request: log.PublishBatchRequest = log.PublishBatchRequest.FromString(b"".join(self._encoded[settled:]))
-        request.producer_name = producer_name
-        request.first_sequence = self._first_sequence + settled
-        return request
+    def follows(self, other: "Batch") -> bool:
+        """True if the sequences let this batch come next in a request."""
+        return self.sequence == (other.sequence + other.unsettled if other.sequence else 0)
 
-    def settle(self, outcomes: Sequence[Outcome]) -> None:
-        """Takes the outcomes of the next records, and runs the callbacks of their futures."""
+    def settle(self, outcomes: Sequence[Outcome]) -> list[Callable[[], None]]:
+        """Takes the outcomes of the next records. Returns the calls that complete their futures."""
+        del self._encoded[: len(outcomes)]  # A future that the application keeps must not keep the records.
+        self.unsettled -= len(outcomes)
+        self.sequence += len(outcomes)
         with self._lock:
-            start = len(self._outcomes)
-            self._outcomes = [*self._outcomes, *outcomes] if start else outcomes
-            due = [(i, self._watched.pop(i)) for i in range(start, len(self._outcomes)) if i in self._watched]
-        if not self.unsettled:
-            self._encoded.clear()  # A future that the application keeps must not keep the records.
-        for index, future in due:
-            self._complete(future, index)
+            self._outcomes += outcomes
+            due = sorted(index for index in self._watched if index < len(self._outcomes))
+            return [functools.partial(self._complete, self._watched.pop(index), index) for index in due]
 
     def _set_up(self, lazy: "_LazyFuture") -> None:
         with self._lock:
             if lazy.is_set_up:
                 return
-            future: Future[Published] = Future()
-            future.set_running_or_notify_cancel()  # A record cannot be taken back.
+            future = running_future()
             if lazy.index < len(self._outcomes):
                 self._complete(future, lazy.index)
             else:
@@ -78,7 +87,7 @@ class Batch:
         if isinstance(outcome, LograftError):
             future.set_exception(outcome)
         else:
-            future.set_result(Published(self._topics[index], outcome.partition, outcome.offset if outcome.offset >= 0 else None))
+            future.set_result(Published(*self.partition, outcome.offset if outcome.offset >= 0 else None))
 
 
 class _LazyFuture(Future[Published]):

@@ -1,6 +1,6 @@
 """The entry to the package."""
 
-import contextlib
+import math
 import os
 import re
 import threading
@@ -10,12 +10,15 @@ from collections.abc import Iterable, Mapping, Sequence
 from concurrent.futures import Future
 from typing import Literal
 
+from . import _process
 from ._admin import Admin
 from ._connection import Connection
+from ._credit import INITIAL_BYTES
+from ._discovery import find_broker, follow_brokers
 from ._errors import LograftError
 from ._publisher import Publisher
 from ._reading import to_positions
-from ._records import Data, Headers, Message, Published, encode
+from ._records import Data, Headers, Message, Published, as_bytes, encode
 from ._security import Security
 from ._subscription import Subscription
 from ._transactions import Transactions
@@ -33,6 +36,8 @@ def connect(
     client_id: str = "python",
     connect_timeout: float = 10.0,
     publish_timeout: float = 120.0,
+    discover: bool = True,
+    use_proxy: bool = False,
 ) -> "Cluster":
     """Connects and signs in. Raises LograftError if the credentials are wrong, or if no broker answers.
 
@@ -40,8 +45,11 @@ def connect(
     :param security: a directory as for --security, or a :class:`Security`. Default: LOGRAFT_SECURITY, or else no TLS.
     :param client_id: the name under which operators see this client, in ASCII.
     :param connect_timeout: for how many seconds the brokers are tried again.
-    :param publish_timeout: for how many seconds a record or a transaction is retried.
+    :param publish_timeout: after how many seconds a record or a transaction fails.
+    :param discover: if False, only the given brokers are used, in their order.
+    :param use_proxy: connects through the web proxy that grpc_proxy, https_proxy or http_proxy names.
     """
+    _process.prepare()
     listed = (os.environ.get("LOGRAFT_BOOTSTRAP") or "localhost:7400") if brokers is None else brokers
     addresses = [each.strip() for each in (listed.split(",") if isinstance(listed, str) else listed)]
     if not addresses or not all(_ADDRESS.fullmatch(each) for each in addresses):
@@ -53,28 +61,11 @@ def connect(
     def current_security() -> Security | None:
         return source if source is None or isinstance(source, Security) else Security.from_directory(source)
 
-    connection = Connection(addresses, current_security, client_id)
-    _find_broker(connection, connect_timeout)
+    connection = Connection(addresses, current_security, client_id, use_proxy=use_proxy)
+    find_broker(connection, connect_timeout)
+    if discover:
+        follow_brokers(connection)
     return Cluster(connection, publish_timeout)
-
-
-def _find_broker(connection: Connection, timeout: float) -> None:
-    deadline = time.monotonic() + timeout
-    while True:
-        failures = []
-        for _ in connection.addresses:
-            with contextlib.closing(connection.open()) as link:
-                try:
-                    link.probe()
-                    return
-                except LograftError as error:
-                    if not error.retriable:
-                        raise
-                    failures.append(error.message)
-                    connection.avoid(link)
-        if time.monotonic() >= deadline:
-            raise LograftError("UNAVAILABLE", "no broker answers at its gRPC port: " + "; ".join(failures))
-        time.sleep(0.5)
 
 
 class Cluster:
@@ -115,12 +106,18 @@ class Cluster:
         Blocks while 10,000 records or 32 MiB are waiting. See :class:`Message` for the arguments.
         """
         self._connection.check_process()
-        return self._publisher.publish(topic, encode(topic, value, key, headers, partition, timestamp_ms, deliver_at_ms))
+        key = as_bytes(key)
+        return self._publisher.publish(topic, partition, key, encode(value, key, headers, timestamp_ms, deliver_at_ms))
 
-    def flush(self) -> None:
-        """Waits for the queued records. Raises the first failure of a record since the last flush."""
+    def flush(self, timeout: float | None = None) -> None:
+        """Waits for the queued records. Raises the first failure of a record since the last flush.
+
+        A thread is told of its own records even if another one has flushed in between.
+
+        :param timeout: raises REQUEST_TIMED_OUT after this many seconds. The records are still retried.
+        """
         self._connection.check_process()
-        self._publisher.flush()
+        self._publisher.flush(timeout)
 
     def subscribe(
         self,
@@ -130,7 +127,7 @@ class Cluster:
         start: Literal["earliest", "latest", "error"] = "earliest",
         positions: Mapping[tuple[str, int], int] | None = None,
         uncommitted: bool = False,
-        buffer_bytes: int = 1 << 20,
+        buffer_bytes: int | None = None,
         release_timeout: float = 30.0,
     ) -> Subscription:
         """Returns the records of topics, to iterate over. Reading begins with the loop.
@@ -140,7 +137,7 @@ class Cluster:
         :param start: where to begin in a partition without a committed offset or a position.
         :param positions: without a group, the first offset for each (topic, partition).
         :param uncommitted: also reads the records of open and aborted transactions.
-        :param buffer_bytes: how much the broker may send ahead.
+        :param buffer_bytes: how much the broker may send ahead. By default that grows with the link, from 1 MiB to 16 MiB.
         :param release_timeout: how many seconds a rebalance waits for the record that you are handling; up to 60.
         """
         self._connection.check_process()
@@ -153,12 +150,14 @@ class Cluster:
                 group=group,
                 topic_pattern=pattern,
                 offset_reset=_RESETS[start],
+                warnings=True,
                 resolve_positions=start == "latest",
                 positions=to_positions(dict(positions or {})),
                 isolation="ISOLATION_LEVEL_UNCOMMITTED" if uncommitted else "ISOLATION_LEVEL_COMMITTED",
-                credit_bytes=buffer_bytes,
+                credit_bytes=INITIAL_BYTES if buffer_bytes is None else buffer_bytes,
                 release_timeout_ms=int(release_timeout * 1000) if group else 0,
             ),
+            grows=buffer_bytes is None,
         )
         with self._lock:
             self._subscriptions.add(subscription)
@@ -183,14 +182,22 @@ class Cluster:
         """
         return self._transactions.write(transactional_id, messages, group)
 
-    def close(self) -> None:
-        """Ends the subscriptions, stops the workers, and then does what :meth:`flush` does."""
+    def close(self, timeout: float | None = None) -> None:
+        """Ends the subscriptions, stops the workers, and then does what :meth:`flush` does.
+
+        :param timeout: the records that are not acknowledged after this many seconds fail.
+        """
         if self._connection.is_inherited:
             return  # The queued records are the parent's.
+        deadline = time.monotonic() + (math.inf if timeout is None else timeout)
+        for subscription in self._stop():
+            subscription.close(max(0.0, deadline - time.monotonic()))
+        self._publisher.close(deadline - time.monotonic())
+
+    def _stop(self) -> list[Subscription]:
+        """The part of closing that does not wait. Returns the subscriptions, which are still open."""
+        self._connection.closed.set()
         with self._lock:
-            subscriptions = list(self._subscriptions)
             for worker in self._workers:
                 worker.stop()
-        for subscription in subscriptions:
-            subscription.close()
-        self._publisher.close()
+            return list(self._subscriptions)

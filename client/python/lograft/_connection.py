@@ -11,6 +11,7 @@ from typing import TypeVar
 import grpc
 from google.protobuf.message import Message
 
+from . import _process
 from ._errors import LograftError, of_call
 from ._security import Security, authorization
 from .v1 import log_service_pb2 as log
@@ -18,7 +19,7 @@ from .v1 import log_service_pb2 as log
 LOG = logging.getLogger("lograft")
 Response = TypeVar("Response", bound=Message)
 
-_PROBE_TIMEOUT = 10.0
+PROBE_TIMEOUT = 10.0
 
 
 def _user_agent() -> str:
@@ -44,23 +45,25 @@ _OPTIONS = [
 class Link:
     """A connection to one broker. Its methods raise LograftError. Closing it cancels its calls."""
 
-    def __init__(self, address: str, security: Security | None, client_id: str) -> None:
+    def __init__(self, address: str, security: Security | None, client_id: str, use_proxy: bool) -> None:
         self.address = address
+        options = [*_OPTIONS, ("grpc.enable_http_proxy", int(use_proxy))]
         self._metadata = [("lograft-client-id", client_id)]
         if security is None:
-            self._channel = grpc.insecure_channel(address, _OPTIONS)
+            self._channel = grpc.insecure_channel(address, options)
         else:
             tls = grpc.ssl_channel_credentials(security.ca, security.key, security.certificate)
-            self._channel = grpc.secure_channel(address, tls, _OPTIONS)
+            self._channel = grpc.secure_channel(address, tls, options)
             self._metadata += authorization(security)
+        _process.open_links[self] = os.getpid()
 
     def promise_heartbeats(self) -> None:
         """Lets the broker end the later streams if this process sends nothing for 30 seconds."""
         self._metadata.append(("lograft-heartbeats", "true"))
 
-    def probe(self) -> None:
+    def probe(self, timeout: float = PROBE_TIMEOUT) -> None:
         """Opens an empty Publish stream, which checks TLS and credentials, and needs no ACL."""
-        list(self.stream("LogService/Publish", iter(()), log.PublishResponse, _PROBE_TIMEOUT))
+        list(self.stream("LogService/Publish", iter(()), log.PublishResponse, timeout))
 
     def call(
         self, method: str, request: Message, response: type[Response], timeout: float, *, relay_to: int | None = None
@@ -91,18 +94,30 @@ class Link:
 
     def close(self) -> None:
         self._channel.close()
+        _process.open_links.pop(self, None)
 
 
 class Connection:
     """The brokers of a cluster, and which of them to try next. Safe for use by several threads."""
 
-    def __init__(self, addresses: Sequence[str], security: Callable[[], Security | None], client_id: str) -> None:
-        self.addresses = addresses
+    def __init__(
+        self, listed: Sequence[str], security: Callable[[], Security | None], client_id: str, *, use_proxy: bool = False
+    ) -> None:
+        self.listed = listed
+        self.closed = threading.Event()
+        self.is_outdated = True
+        """True until brokers are learned, and again once one has failed."""
+        self._addresses = list(listed)
+        """The first is the one in use."""
+        self._use_proxy = use_proxy
         self._security = security
         self._client_id = client_id
         self._lock = threading.Lock()
-        self._index = 0
         self._pid = os.getpid()
+
+    @property
+    def address(self) -> str:
+        return self._addresses[0]
 
     @property
     def is_inherited(self) -> bool:
@@ -113,19 +128,26 @@ class Connection:
         if self.is_inherited:
             raise RuntimeError(
                 f"the cluster was connected in process {self._pid}, and does not work after a fork;"
-                " call lograft.connect() in the child"
+                " call lograft.connect() in the child, and close the parent's cluster before the fork"
             )
 
-    def open(self) -> Link:
+    def open(self, address: str | None = None) -> Link:
         """A new link, with the credentials as they are now. The caller closes it."""
         self.check_process()
-        return Link(self.addresses[self._index], self._security(), self._client_id)
+        return Link(address or self.address, self._security(), self._client_id, self._use_proxy)
+
+    def prefer(self, learned: Sequence[str]) -> None:
+        """Later links go to these brokers, and to the listed ones if all of them fail."""
+        with self._lock:
+            self._addresses = list(dict.fromkeys([*learned, *self.listed]))
+            self.is_outdated = False
 
     def avoid(self, link: Link) -> None:
         """Moves on to the next broker, unless another stream has done so already."""
         with self._lock:
-            if self.addresses[self._index] == link.address:
-                self._index = (self._index + 1) % len(self.addresses)
+            self.is_outdated = True
+            if self.address == link.address:
+                self._addresses = [*self._addresses[1:], link.address]
 
 
 class Retries:

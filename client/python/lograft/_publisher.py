@@ -1,250 +1,248 @@
 """Writes records in batches, in order and once each, through the failures of brokers."""
 
+import contextlib
+import functools
+import math
+import queue
 import threading
 import time
 import uuid
-from collections import deque
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable
 from concurrent.futures import Future
 
-from ._batch import Batch, Outcome
-from ._connection import Connection, Link, Retries
-from ._errors import LograftError, of_failure, refuses_producer, refuses_stream
+from . import _process
+from ._connection import LOG, Connection, Retries
+from ._errors import LograftError
+from ._outbox import Outbox, Queued
+from ._publish_stream import Call, PublishStream, in_batches, one_by_one
 from ._records import Published
 from .v1 import log_service_pb2 as log
 
-_BUFFER_BYTES = 32 << 20
-_BUFFER_RECORDS = 10_000
-_BATCH_RECORDS = 1_000
-_BATCH_BYTES = 512 << 10
-# The records of a batch share a deadline, so they must be of about one age.
-_BATCH_SECONDS = 1.0
-# No timer delays a record. Batches grow while this many wait for their response.
-_IN_FLIGHT_MAX = 5
-# A full batch gains nothing by waiting, and a long link needs many.
-_FULL_IN_FLIGHT_MAX = 16
 # A larger request would end the whole stream.
 _RECORD_BYTES_MAX = (16 << 20) - 1024
+_TICK = 0.1
 # An idle stream is closed, which frees its place at the broker.
 _IDLE_SECONDS = 30.0
-# Sequences from here on tell brokers that the name ends with this process, so they may forget it after ten idle minutes.
-_TEMPORARY_FROM = 0x3A5C_8000_0000
-_TEMPORARY_TIMEOUT_MAX = 300.0
+# A broker answers each record within 30 seconds, if only with a failure.
+_SILENT_SECONDS = 45.0
+_LOG_SECONDS = 10.0
+_EXIT_SECONDS = 10.0
 
 
 class Publisher:
     """A named producer with a random name. Each record has a sequence, so brokers drop what is sent again.
 
-    A thread of its own opens the streams and reads the responses. One lock guards all state.
+    A thread of its own drives the outbox and runs the futures' callbacks. One lock guards the outbox and the waiters.
     """
 
     def __init__(self, connection: Connection, timeout: float) -> None:
+        self.current_sender: Callable[[], object] = threading.current_thread
         self._connection = connection
-        self._timeout = timeout
         self._name = f"python-{uuid.uuid4()}"
         self._lock = threading.RLock()
         self._changed = threading.Condition(self._lock)
-        self._unsent: deque[Batch] = deque()
-        self._in_flight: deque[Batch] = deque()
-        self._filling: Batch | None = None
-        """The last of the unsent batches, if it has never been sent."""
-        self._sending_on: Link | None = None
-        self._takes_batches = True
-        self._sequence = _TEMPORARY_FROM if timeout <= _TEMPORARY_TIMEOUT_MAX else 0
-        self._settled = self._sequence
-        self._bytes = 0
-        self._unreported: LograftError | None = None
-        self._is_closed = False
+        # Unlike an Event, this queue may be used by a signal handler.
+        self._wakes: queue.SimpleQueue[None] = queue.SimpleQueue()
+        self._wake = functools.partial(self._wakes.put, None)
+        self._outbox = Outbox(timeout, self._wake)
+        self._waiters: dict[Future[None], Callable[[], bool]] = {}
+        self._last_number = self._number_at_exit = 0
+        self._give_up_at: float | None = None
+        """Is set once the publisher is closing."""
+        self._has_ended = False
+        # The rest belongs to the thread.
+        self._stream: PublishStream | None = None
+        self._call: Call = in_batches
+        self._retries = Retries()
+        self._cause: LograftError | None = None
+        self._heard_at = self._reopen_at = self._tick_at = self._log_at = 0.0
         self._thread = threading.Thread(target=self._run, name="lograft-publish", daemon=True)
+        _process.at_exit.add(self._before_exit)
         self._thread.start()
 
-    def publish(self, topic: str, encoded: bytes) -> "Future[Published]":
+    def publish(self, topic: str, partition: int | None, key: bytes | None, encoded: bytes) -> "Future[Published]":
         """Queues a record from :func:`encode`."""
-        size = len(encoded)
-        if size > _RECORD_BYTES_MAX:
-            raise LograftError("RECORD_TOO_LARGE", f"the record has {size} bytes; the limit is {_RECORD_BYTES_MAX}")
+        if len(encoded) > _RECORD_BYTES_MAX:
+            raise LograftError("RECORD_TOO_LARGE", f"the record has {len(encoded)} bytes; the limit is {_RECORD_BYTES_MAX}")
         with self._lock:
-            if not self.has_room():
-                self.await_room()
-            if self._is_closed:
+            # A future's callback runs on the thread that makes room, so it must not wait.
+            if not self._outbox.has_room() and threading.current_thread() is not self._thread:
+                self._changed.wait_for(self.has_room)
+            if self._give_up_at is not None:
                 raise ValueError("the cluster is closed")
-            self._sequence += 1
-            self._bytes += size
-            batch, now = self._filling, time.monotonic()
-            if (
-                batch is None
-                or batch.count == _BATCH_RECORDS
-                or batch.size + size > _BATCH_BYTES
-                or now - batch.opened_at > _BATCH_SECONDS
-            ):
-                batch = self._filling = Batch(self._sequence, now)
-                self._unsent.append(batch)
-                self._changed.notify_all()
-            return batch.add(topic, encoded)
+            if not self._outbox.count:
+                self._wake()
+            self._last_number += 1
+            record = Queued(topic, partition, key, encoded, self.current_sender(), time.monotonic(), self._last_number)
+            return self._outbox.add(record)
 
     def has_room(self) -> bool:
-        return self._bytes < _BUFFER_BYTES and self._sequence - self._settled < _BUFFER_RECORDS
+        return self._outbox.has_room()
 
-    def await_room(self) -> None:
-        # A future's callback runs on the thread that makes room, so it must not wait.
-        if threading.current_thread() is not self._thread:
-            with self._lock:
-                self._changed.wait_for(self.has_room)
+    def flush(self, timeout: float | None = None) -> None:
+        if not self._wait(self.flushed(), timeout):
+            self.raise_if_waiting()
+        self.raise_failure(self.current_sender())
 
-    def flush(self) -> None:
+    def close(self, timeout: float = math.inf) -> None:
+        self._wait(self.closed(timeout), None)
+        self.raise_failure(self.current_sender())
+
+    def flushed(self) -> "Future[None]":
+        last = self._last_number
+        return self.when(lambda: self._outbox.is_settled_up_to(last))
+
+    def closed(self, timeout: float) -> "Future[None]":
+        """Takes no more records, and fails those that are left after the timeout."""
         with self._lock:
-            last = self._sequence
-            self._changed.wait_for(lambda: self._settled >= last)
-            error, self._unreported = self._unreported, None
+            self._give_up_at = min(time.monotonic() + timeout, self._give_up_at or math.inf)
+        return self.when(lambda: self._has_ended)
+
+    def when(self, condition: Callable[[], bool]) -> "Future[None]":
+        """Completes once the condition holds, and the callbacks up to then have run. Cancelling loses nothing."""
+        future: Future[None] = Future()
+        with self._lock:
+            if self._has_ended:
+                future.set_result(None)
+            else:
+                self._waiters[future] = condition
+        self._wake()
+        return future
+
+    def raise_if_waiting(self) -> None:
+        if count := self._outbox.count:
+            raise LograftError("REQUEST_TIMED_OUT", f"the flush ran out of time; {count} records are still retried")
+
+    def raise_failure(self, sender: object) -> None:
+        with self._lock:
+            error = self._outbox.failures.take_for_flush(sender)
         if error:
             raise error
 
-    def close(self) -> None:
-        with self._lock:
-            self._is_closed = True
-            self._changed.notify_all()
-        self._thread.join()
-        self.flush()
+    def _wait(self, future: "Future[None]", timeout: float | None) -> bool:
+        try:
+            if threading.current_thread() is self._thread:
+                raise RuntimeError("a future's callback must not flush or close, because it would wait for itself")
+            with self._lock:
+                return self._changed.wait_for(future.done, timeout)
+        finally:
+            future.cancel()
+
+    def _before_exit(self) -> None:
+        if self._number_at_exit < self._last_number:
+            self._number_at_exit = self._last_number
+            if not self._wait(self.flushed(), _EXIT_SECONDS):
+                LOG.error("the process exits, and %d unacknowledged records may be lost", self._outbox.count)
+        self._log_failures()
 
     def _run(self) -> None:
-        retries = Retries()
-        while self._await_records():
+        while not self._has_ended:
+            with contextlib.suppress(queue.Empty):
+                self._wakes.get(timeout=self._sleep_seconds())
+            for _ in range(self._wakes.qsize()):
+                self._wakes.get()
+            now = time.monotonic()
             try:
-                self._stream(retries)
+                self._receive(now)
+                self._send(now)
             except LograftError as error:
-                if error.code == "UNSUPPORTED_VERSION" and self._takes_batches:
-                    self._takes_batches = False
-                elif retries.allows(error):
-                    self._takes_batches = True  # The next broker may be newer.
-                    self._give_up(time.monotonic(), error)
-                    time.sleep(retries.pause("publishing", error))
-                else:
-                    self._give_up(float("inf"), error)
+                self._recover(error, now)
             except Exception as bug:  # If this thread ended, flush would wait for ever.
-                self._give_up(float("inf"), LograftError("INTERNAL", repr(bug)))
+                self._recover(LograftError("INTERNAL", repr(bug)), now)
+            self._settle(now)
+        _process.at_exit.discard(self._before_exit)
 
-    def _await_records(self) -> bool:
-        with self._lock:
-            self._changed.wait_for(lambda: self._unsent or self._is_closed)
-            return bool(self._unsent)
+    def _sleep_seconds(self) -> float | None:
+        if self._outbox.count or self._outbox.failures.unlogged_count:
+            return _TICK
+        return max(0.0, self._heard_at + _IDLE_SECONDS - time.monotonic()) if self._stream else None
 
-    def _stream(self, retries: Retries) -> None:
-        link = self._connection.open()
-        self._sending_on = link
-        is_answered = is_refused = False
-        try:
-            for response in (_in_batches if self._takes_batches else _one_by_one)(link, self._requests(link)):
-                is_answered = True
-                self._on_response(response)
-                retries.succeeded()
-        except LograftError as error:
-            is_refused = not is_answered and refuses_stream(error)
-            if error.retriable:
-                self._connection.avoid(link)
-            raise
-        finally:
-            with self._lock:
-                self._sending_on = None
-                for batch in self._in_flight:
-                    batch.may_be_written |= not is_refused
-                self._unsent.extendleft(reversed(self._in_flight))
-                self._in_flight.clear()
-                self._changed.notify_all()
-            link.close()
-
-    def _requests(self, link: Link) -> Iterator[log.PublishBatchRequest]:
-        def is_due() -> bool:
-            if self._sending_on is not link:
-                return True
-            limit = _FULL_IN_FLIGHT_MAX if len(self._unsent) > 1 else _IN_FLIGHT_MAX
-            return len(self._in_flight) < limit if self._unsent else self._is_closed
-
-        name = self._name
-        while True:
-            with self._lock:
-                while not self._changed.wait_for(is_due, _IDLE_SECONDS):
-                    if not self._in_flight:
-                        return
-                if self._sending_on is not link or not self._unsent:
-                    return
-                batch = self._take_unsent()
-                self._in_flight.append(batch)
-                request, name = batch.request(name), ""
-            yield request
-
-    def _take_unsent(self) -> Batch:
-        if self._unsent[0] is self._filling:
-            self._filling = None
-        return self._unsent.popleft()
-
-    def _on_response(self, response: log.PublishBatchResponse) -> None:
-        """Settles the next records of the oldest batch. Raises the first retriable failure, from which on all are resent."""
-        if not response.failed_count:
-            self._settle_oldest(response.results, None)
+    def _receive(self, now: float) -> None:
+        if (stream := self._stream) is None:
             return
-        with self._lock:
-            # The stream may now refuse a partition for good, so further records take a new one.
-            self._sending_on = None
-            takes_refusal = self._timeout <= _TEMPORARY_TIMEOUT_MAX and not self._in_flight[0].may_be_written
-        outcomes: list[Outcome] = []
-        first_error = None
-        for result in response.results:
-            error = of_failure(result.failure) if result.HasField("failure") else None
-            if error and error.retriable and not (takes_refusal and refuses_producer(error)):
-                self._settle_oldest(outcomes, first_error)
-                raise error
-            outcomes.append(error or result)
-            first_error = first_error or error
-        self._settle_oldest(outcomes, first_error)
+        for event in stream.events():
+            with self._lock:
+                if isinstance(event, log.PublishBatchResponse):
+                    stream.to_retry = self._outbox.on_response(event, stream.is_spent) or stream.to_retry
+                    self._heard_at, self._cause = now, stream.to_retry
+                    if not stream.to_retry:
+                        self._retries.succeeded()
+                else:
+                    for topic in event.topics:
+                        self._outbox.on_described(topic, time.monotonic())
+        is_drained = self._outbox.window.is_drained
+        if stream.to_retry and is_drained:
+            raise stream.to_retry
+        if now - self._heard_at >= _SILENT_SECONDS and not is_drained:
+            raise LograftError("REQUEST_TIMED_OUT", f"{stream.link.address} answered nothing for {_SILENT_SECONDS:g} s")
+        if (stream.is_spent and is_drained) or (not self._outbox.count and now - self._heard_at >= _IDLE_SECONDS):
+            self._disconnect()
 
-    def _settle_oldest(self, outcomes: Sequence[Outcome], first_error: LograftError | None) -> None:
+    def _send(self, now: float) -> None:
+        if not self._outbox.count or now < self._reopen_at:
+            return
+        stream = self._stream = self._stream or PublishStream(self._connection.open(), self._call, self._name, self._wake)
         with self._lock:
-            batch = self._in_flight[0]
-            if len(outcomes) == batch.unsettled:
-                self._in_flight.popleft()
-        self._settle(batch, outcomes, first_error)
+            if self._outbox.window.is_drained:
+                self._heard_at = now
+            topics = [] if stream.is_describing else self._outbox.topics_to_describe(now)
+            requests = [] if stream.is_spent else list(iter(self._outbox.window.next_request, None))
+        if topics:
+            stream.describe(topics)
+        for request in requests:
+            stream.send(request)
 
-    def _give_up(self, due: float, cause: LograftError) -> None:
-        """Fails the records whose deadline is before `due`."""
-        in_doubt = cause
-        if cause.retriable:
-            in_doubt = LograftError(
-                "OUTCOME_UNKNOWN", f"no acknowledgement within {self._timeout:g} s, so it may be written: {cause}"
-            )
-        with self._lock:
-            late = []
-            while self._unsent and self._unsent[0].opened_at + self._timeout <= due:
-                late.append(self._take_unsent())
-        for batch in late:
-            error = cause if refuses_stream(cause) and not batch.may_be_written else in_doubt
-            self._settle(batch, [error] * batch.unsettled, error)
+    def _recover(self, error: LograftError, now: float) -> None:
+        if self._stream and error.retriable:
+            self._connection.avoid(self._stream.link)
+        self._disconnect()
+        if error.code == "UNSUPPORTED_VERSION" and self._call is in_batches:
+            self._call = one_by_one
+        elif self._retries.allows(error):
+            self._call = in_batches  # The next broker may be newer.
+            self._cause = error if error.retriable else None
+            self._reopen_at = now + self._retries.pause("publishing", error)
+        else:
+            with self._lock:
+                self._outbox.give_up(math.inf, "at all", error)
 
-    def _settle(self, batch: Batch, outcomes: Sequence[Outcome], first_error: LograftError | None) -> None:
-        batch.settle(outcomes)
+    def _disconnect(self) -> None:
+        stream, self._stream = self._stream, None
+        if stream:
+            stream.close()
+            with self._lock:
+                self._outbox.on_stream_end(was_refused=stream.was_refused)
+
+    def _settle(self, now: float) -> None:
+        """Fails the records that are out of time, and tells the application of all outcomes."""
         with self._lock:
-            self._unreported = self._unreported or first_error
-            self._settled += len(outcomes)
-            if not batch.unsettled:
-                self._bytes -= batch.size
+            if now >= self._tick_at:
+                self._tick_at = now + _TICK
+                self._outbox.on_tick(now, self._cause)
+            if self._give_up_at is not None and now >= self._give_up_at:
+                self._outbox.give_up(math.inf, "before the cluster was closed", self._cause)
+            completions, self._outbox.completions = self._outbox.completions, []
+            is_over = self._give_up_at is not None and not self._outbox.count
+        for complete in completions:
+            try:
+                complete()
+            except BaseException:  # A future lets SystemExit through, which would end this thread.
+                LOG.exception("a future's callback failed")
+        if self._outbox.failures.unlogged_count and (is_over or now >= self._log_at):
+            self._log_at = now + _LOG_SECONDS
+            self._log_failures()
+        if is_over:
+            self._disconnect()
+        with self._lock:
+            self._has_ended = is_over
+            for future in [each for each, holds in self._waiters.items() if each.cancelled() or holds()]:
+                del self._waiters[future]
+                if future.set_running_or_notify_cancel():
+                    future.set_result(None)
             self._changed.notify_all()
 
-
-def _in_batches(link: Link, batches: Iterator[log.PublishBatchRequest]) -> Iterator[log.PublishBatchResponse]:
-    return link.stream("LogService/PublishBatch", batches, log.PublishBatchResponse)
-
-
-def _one_by_one(link: Link, batches: Iterator[log.PublishBatchRequest]) -> Iterator[log.PublishBatchResponse]:
-    """For a broker of version 0.3.0 or older."""
-    requests = (
-        log.PublishRequest(
-            topic=each.topic,
-            partition=each.partition if each.HasField("partition") else None,
-            record=each.record,
-            producer_name=batch.producer_name if index == 0 else "",
-            sequence=batch.first_sequence + index,
-        )
-        for batch in batches
-        for index, each in enumerate(batch.records)
-    )
-    for response in link.stream("LogService/Publish", requests, log.PublishResponse):
-        yield log.PublishBatchResponse(results=[response], failed_count=int(response.HasField("failure")))
+    def _log_failures(self) -> None:
+        with self._lock:
+            message = self._outbox.failures.take_for_log()
+        if message:
+            LOG.warning("%s", message)

@@ -5,11 +5,10 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 
 from ._connection import LOG
+from ._credit import GrowingCredit
 from ._errors import LograftError, of_failure
-from ._records import Record, from_wire
+from ._records import Partition, Record, from_wire
 from .v1 import log_service_pb2 as log
-
-Partition = tuple[str, int]
 
 # Another member has the partition now, and gets its uncommitted records again.
 FENCED = ("ILLEGAL_GENERATION", "UNKNOWN_MEMBER")
@@ -25,7 +24,8 @@ class _Delivery:
 class Reading:
     """Buffers records, gives credit back, commits what was handled, and releases revoked partitions."""
 
-    def __init__(self, send: Callable[[log.SubscribeRequest], None], has_group: bool) -> None:
+    def __init__(self, send: Callable[[log.SubscribeRequest], None], has_group: bool, credit: GrowingCredit | None = None) -> None:
+        self._credit = credit
         self._send = send
         self._has_group = has_group
         self._deliveries: deque[_Delivery] = deque()
@@ -54,12 +54,16 @@ class Reading:
         if response.lost:
             LOG.warning("%d partitions were lost; their uncommitted records are delivered again", len(response.lost))
             self._drop(response.lost)
+        if response.warning:
+            LOG.warning("%s", response.warning)
 
-    def take(self, count: int) -> list[Record]:
+    def take(self, count: int, now: float = 0.0) -> list[Record]:
         """Up to `count` records of one response. The records taken before count as handled or dropped."""
         while self._deliveries and not self._deliveries[0].records:
             self.commit()
-            self._send(log.SubscribeRequest(credit_bytes=self._deliveries.popleft().credit))
+            used = self._deliveries.popleft().credit
+            credit = self._credit.refill(used, now, is_dry=not self._deliveries) if self._credit else used
+            self._send(log.SubscribeRequest(credit_bytes=credit))
         if not self._deliveries:
             return []
         delivery = self._deliveries[0]

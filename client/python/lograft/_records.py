@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from .v1 import log_service_pb2 as log
 
 Data = bytes | bytearray | memoryview | str | None
+Partition = tuple[str, int]
 Headers = Mapping[str, Data] | Sequence[tuple[str, Data]]
 
 _YEAR_1973_MS = 94_694_400_000
@@ -65,35 +66,37 @@ class Record:
 def to_wire(message: Message) -> log.NewRecord:
     headers = message.headers.items() if isinstance(message.headers, Mapping) else message.headers
     return log.NewRecord(
-        key=_bytes(message.key),
-        value=_bytes(message.value),
-        headers=[log.Header(key=name, value=_bytes(value)) for name, value in headers],
+        key=as_bytes(message.key),
+        value=as_bytes(message.value),
+        headers=[log.Header(key=name, value=as_bytes(value)) for name, value in headers],
         timestamp_ms=message.timestamp_ms,
         deliver_at_ms=_deliver_at_ms(message.deliver_at_ms),
     )
 
 
 def encode(
-    topic: str,
     value: Data,
-    key: Data = None,
+    key: bytes | None = None,
     headers: Headers = (),
-    partition: int | None = None,
     timestamp_ms: int | None = None,
     deliver_at_ms: float | None = None,
 ) -> bytes:
-    """A PublishBatchRequest with this record alone.
+    """A NewRecord.
 
     Building protobuf's objects would take most of a record's CPU time. So the fields that hold the key and the value are
     written here, and protobuf encodes only the rest.
     """
-    key_bytes = key.encode() if type(key) is str else _bytes(key)
-    value_bytes = value if type(value) is bytes else _bytes(value)
-    record = b"" if key_bytes is None else _head(1, len(key_bytes)) + key_bytes
+    value_bytes = value if type(value) is bytes else as_bytes(value)
+    record = b"" if key is None else _head(1, len(key)) + key
     if value_bytes is not None:
         record += _head(2, len(value_bytes)) + value_bytes
     if headers or timestamp_ms is not None or deliver_at_ms is not None:
-        record += to_wire(Message(topic, None, None, headers, None, timestamp_ms, deliver_at_ms)).SerializeToString()
+        record += to_wire(Message("", None, None, headers, None, timestamp_ms, deliver_at_ms)).SerializeToString()
+    return record
+
+
+def frame(topic: str, partition: int | None, record: bytes) -> bytes:
+    """A PublishBatchRequest with this encoded record alone."""
     start = _place(topic, partition) + _head(3, len(record))
     return _head(2, len(start) + len(record)) + start + record
 
@@ -131,7 +134,7 @@ def _deliver_at_ms(time_ms: float | None) -> int | None:
     return None if time_ms is None else math.ceil(time_ms)
 
 
-def _bytes(data: Data) -> bytes | None:
+def as_bytes(data: Data) -> bytes | None:
     if data is None:
         return None
     if isinstance(data, str):

@@ -5,6 +5,7 @@ import time
 from collections.abc import Callable, Iterable, Iterator
 
 from ._connection import LOG, Connection, Retries
+from ._credit import GrowingCredit
 from ._errors import LograftError
 from ._reading import FENCED, Reading, to_positions
 from ._records import Message, Record
@@ -25,7 +26,8 @@ class Subscription:
     which you leave the loop, by `break` or an exception, is delivered again.
     """
 
-    def __init__(self, connection: Connection, start: log.SubscribeRequest.Start) -> None:
+    def __init__(self, connection: Connection, start: log.SubscribeRequest.Start, *, grows: bool = False) -> None:
+        self._grows = grows
         self._connection = connection
         self._start = start
         self._retries = Retries()
@@ -90,7 +92,7 @@ class Subscription:
         """Ends the loop after the current record, which is committed. Safe in a signal handler and from any thread."""
         self._is_stopped = True
 
-    def close(self) -> None:
+    def close(self, timeout: float | None = None) -> None:
         """Commits what was handled, and leaves the group. The end of the loop does that too."""
         self.stop()
         stream = self._stream
@@ -99,10 +101,11 @@ class Subscription:
         try:
             self._reading.commit()
             stream.finish()
-            deadline = time.monotonic() + _CLOSE_TIMEOUT
+            seconds = _CLOSE_TIMEOUT if timeout is None else min(timeout, _CLOSE_TIMEOUT)
+            deadline = time.monotonic() + seconds
             while self._start.group and not stream.has_ended:
                 if time.monotonic() > deadline:
-                    raise LograftError("REQUEST_TIMED_OUT", f"no answer within {_CLOSE_TIMEOUT:g} s")
+                    raise LograftError("REQUEST_TIMED_OUT", f"no answer within {seconds:.2g} s")
                 if response := stream.receive(_TICK):
                     self._reading.on_response(log.SubscribeResponse(committed=response.committed))
         except LograftError as error:
@@ -127,7 +130,7 @@ class Subscription:
             if time.monotonic() >= self._commit_due:
                 self._reading.commit()
                 self._commit_due = time.monotonic() + _COMMIT_INTERVAL
-            if records := self._reading.take(count):
+            if records := self._reading.take(count, time.monotonic()):
                 return records
             wait = _TICK
         return []
@@ -138,7 +141,7 @@ class Subscription:
             resumed = {(at.topic, at.partition): at.offset for at in self._start.positions} | self._reading.positions
             del self._start.positions[:]
             self._start.positions.extend(to_positions(resumed))
-        self._reading = Reading(stream.send, has_group=bool(self._start.group))
+        self._reading = Reading(stream.send, bool(self._start.group), GrowingCredit() if self._grows else None)
         stream.send(log.SubscribeRequest(start=self._start))
         return stream
 

@@ -5,7 +5,7 @@ import time
 from collections.abc import Iterable
 
 from ._admin import committed_offset
-from ._connection import Connection, Link, Retries
+from ._connection import PROBE_TIMEOUT, Connection, Link, Retries
 from ._errors import LograftError
 from ._records import Message, Published, to_wire
 from .v1 import log_service_pb2 as log
@@ -20,8 +20,8 @@ def add_messages(request: log.TransactRequest, messages: Iterable[Message]) -> N
     )
 
 
-def transact(link: Link, request: log.TransactRequest) -> log.TransactResponse:
-    return link.call("LogService/Transact", request, log.TransactResponse, _TIMEOUT)
+def transact(link: Link, request: log.TransactRequest, timeout: float = _TIMEOUT) -> log.TransactResponse:
+    return link.call("LogService/Transact", request, log.TransactResponse, min(timeout, _TIMEOUT))
 
 
 class Transactions:
@@ -46,11 +46,11 @@ class Transactions:
             with contextlib.closing(self._connection.open()) as link:
                 is_sent = False
                 try:
-                    link.probe()
+                    link.probe(min(PROBE_TIMEOUT, _seconds_until(deadline)))
                     if group and request.records and not may_be_written:
                         self._number(link, request, group)
                     is_sent = True
-                    response = transact(link, request)
+                    response = transact(link, request, _seconds_until(deadline))
                     if response.duplicate and not may_be_written:
                         raise LograftError("TRANSACTION_ABORTED", f"another transaction was counted in group '{group}'")
                     return _places(request, response)
@@ -70,6 +70,11 @@ class Transactions:
         request.group = group
         del request.commits[:]
         request.commits.add(topic=topic, partition=0, offset=number)
+
+
+def _seconds_until(deadline: float) -> float:
+    """The last attempt still gets a second."""
+    return max(1.0, deadline - time.monotonic())
 
 
 def _places(request: log.TransactRequest, response: log.TransactResponse) -> list[Published]:

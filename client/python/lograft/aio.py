@@ -13,6 +13,9 @@ import asyncio
 import contextlib
 import functools
 import inspect
+import math
+import threading
+import time
 import weakref
 from collections.abc import AsyncGenerator, Awaitable, Callable, Coroutine, Generator, Iterable
 from concurrent.futures import Future, ThreadPoolExecutor
@@ -27,11 +30,28 @@ __all__ = ["Admin", "Cluster", "Subscription", "Worker", "connect"]
 _P = ParamSpec("_P")
 _T = TypeVar("_T")
 
+_CALLS_MAX = 32
+
+
+async def _in_background(work: Callable[[], _T]) -> _T:
+    """As asyncio.to_thread, but neither the loop nor the process waits at its end for a call that was cancelled."""
+    future: Future[_T] = Future()
+    future.set_running_or_notify_cancel()
+
+    def run() -> None:
+        try:
+            future.set_result(work())
+        except BaseException as error:
+            future.set_exception(error)
+
+    threading.Thread(target=run, name="lograft-call", daemon=True).start()
+    return await asyncio.wrap_future(future)
+
 
 def _connecting(blocking: Callable[_P, _cluster.Cluster]) -> "Callable[_P, Coroutine[Any, Any, Cluster]]":
     async def connect(*arguments: _P.args, **options: _P.kwargs) -> "Cluster":
         """Connects and signs in, with the arguments of :func:`lograft.connect`."""
-        return Cluster(await asyncio.to_thread(blocking, *arguments, **options))
+        return Cluster(await _in_background(lambda: blocking(*arguments, **options)))
 
     return connect
 
@@ -44,7 +64,11 @@ def _on_thread(method: Callable[Concatenate[Any, _P], _T]) -> Callable[Concatena
 
     @functools.wraps(method)
     async def call(self: Any, /, *arguments: _P.args, **options: _P.kwargs) -> _T:
-        return await asyncio.to_thread(lambda: method(self._blocking, *arguments, **options))
+        await self._calls.acquire()
+        running = asyncio.ensure_future(_in_background(lambda: method(self._blocking, *arguments, **options)))
+        # A cancelled call keeps its thread, so it keeps its place too.
+        running.add_done_callback(lambda _: self._calls.release())
+        return await asyncio.shield(running)
 
     return call
 
@@ -54,6 +78,7 @@ class Admin:
 
     def __init__(self, blocking: _admin.Admin) -> None:
         self._blocking = blocking
+        self._calls = asyncio.Semaphore(_CALLS_MAX)
 
     create_topic = _on_thread(_admin.Admin.create_topic)
     describe_topic = _on_thread(_admin.Admin.describe_topic)
@@ -80,10 +105,11 @@ def _sending(
 
         Await the result to learn where the record was written, or call :meth:`flush`.
         """
+        self._blocking._connection.check_process()
         publisher = self._blocking._publisher
         async with self._turn:
             while not publisher.has_room():
-                await asyncio.to_thread(publisher.await_room)
+                await asyncio.wrap_future(publisher.when(publisher.has_room))
             return _Acknowledgement(publish(self._blocking, *arguments, **options))
 
     return send
@@ -111,6 +137,13 @@ def _subscribing(
     return subscribe
 
 
+def _current_sender() -> object:
+    try:
+        return asyncio.current_task() or threading.current_thread()
+    except RuntimeError:  # No loop runs on this thread.
+        return threading.current_thread()
+
+
 class Cluster:
     """As :class:`lograft.Cluster`, for one event loop."""
 
@@ -119,7 +152,9 @@ class Cluster:
         self._subscriptions: weakref.WeakSet[Subscription] = weakref.WeakSet()
         self._turn = asyncio.Lock()
         """Keeps the order of tasks that wait for room."""
+        self._calls = asyncio.Semaphore(_CALLS_MAX)
         self.admin = Admin(blocking.admin)
+        blocking._publisher.current_sender = _current_sender
 
     async def __aenter__(self) -> "Cluster":
         return self
@@ -130,17 +165,40 @@ class Cluster:
     send = _sending(_cluster.Cluster.publish)
     publish = _acknowledged(_sending(_cluster.Cluster.publish))
     subscribe = _subscribing(_cluster.Cluster.subscribe)
-    flush = _on_thread(_cluster.Cluster.flush)
     transact = _on_thread(_cluster.Cluster.transact)
 
     def queue(self, name: str, *topics: str) -> "Worker":
         """As :meth:`lograft.Cluster.queue`."""
         return Worker(self._blocking.queue(name, *topics))
 
-    async def close(self) -> None:
-        """Ends the subscriptions, stops the workers, and then does what :meth:`flush` does."""
-        await asyncio.gather(*(each.close() for each in self._subscriptions))
-        await asyncio.to_thread(self._blocking.close)
+    def flush(self, timeout: float | None = None) -> Coroutine[Any, Any, None]:
+        """As :meth:`lograft.Cluster.flush`, with tasks for threads. A cancelled flush leaves failures to the next."""
+        # The caller is noted here, because asyncio.wait_for may run the coroutine in another task.
+        return self._flush(timeout, _current_sender())
+
+    async def _flush(self, timeout: float | None, sender: object) -> None:
+        self._blocking._connection.check_process()
+        publisher = self._blocking._publisher
+        try:
+            await asyncio.wait_for(asyncio.wrap_future(publisher.flushed()), timeout)
+        except asyncio.TimeoutError:
+            publisher.raise_if_waiting()
+        publisher.raise_failure(sender)
+
+    async def close(self, timeout: float | None = None) -> None:
+        """As :meth:`lograft.Cluster.close`. Cancelling fails the records that still wait, and logs their number."""
+        if self._blocking._connection.is_inherited:
+            return
+        publisher = self._blocking._publisher
+        deadline = time.monotonic() + (math.inf if timeout is None else timeout)
+        self._blocking._stop()
+        try:
+            await asyncio.gather(*(each.close(timeout) for each in self._subscriptions))
+            await asyncio.wrap_future(publisher.closed(deadline - time.monotonic()))
+        except asyncio.CancelledError:
+            publisher.closed(0.0)
+            raise
+        publisher.raise_failure(_current_sender())
 
 
 class Subscription:
@@ -196,13 +254,13 @@ class Subscription:
         """Ends the loop after the current record, which is committed."""
         self._blocking.stop()
 
-    async def close(self) -> None:
+    async def close(self, timeout: float | None = None) -> None:
         """Commits what was handled, and leaves the group. The end of the loop does that too."""
         self.stop()
         if self._is_transforming:
             return  # Its function may be the caller, and the transformation closes when it has stopped.
         if self._closing is None:
-            self._closing = self._thread.submit(self._blocking.close)
+            self._closing = self._thread.submit(self._blocking.close, timeout)
             self._thread.shutdown(wait=False)
         await asyncio.shield(asyncio.wrap_future(self._closing))
 

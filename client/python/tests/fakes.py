@@ -1,8 +1,10 @@
 """Brokers that follow a script, in place of gRPC."""
 
 import logging
+import threading
 
 from lograft._errors import LograftError
+from lograft.v1 import metadata_pb2
 
 logging.getLogger("lograft").addHandler(logging.NullHandler())
 
@@ -25,6 +27,9 @@ class ScriptedLink:
 
         return self._script(noted())
 
+    def call(self, method, request, response, timeout):
+        return response(topics=[described(name, 1) for name in request.names])
+
     def promise_heartbeats(self):
         self.has_promised = True
 
@@ -35,16 +40,26 @@ class ScriptedLink:
 class ScriptedConnection:
     """Has one script for each link that is opened."""
 
+    is_inherited = False
+
     def __init__(self, *scripts):
+        self.closed = threading.Event()
         self.links = [ScriptedLink(script) for script in scripts]
         self.avoided = []
         self._unopened = iter(self.links)
+
+    def check_process(self):
+        """No script forks."""
 
     def open(self):
         return next(self._unopened)
 
     def avoid(self, link):
         self.avoided.append(link)
+
+
+def described(name, *leaders, failure=None):
+    return metadata_pb2.TopicDescription(name=name, partitions=[{"leader": each} for each in leaders], failure=failure)
 
 
 def death():

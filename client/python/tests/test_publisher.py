@@ -8,7 +8,7 @@ from unittest import mock
 from fakes import ScriptedConnection, death
 from lograft._errors import LograftError
 from lograft._publisher import Publisher
-from lograft._records import Message, encode, to_wire
+from lograft._records import Message, as_bytes, encode, frame, to_wire
 from lograft.v1 import common_pb2 as common
 from lograft.v1 import log_service_pb2 as log
 
@@ -20,7 +20,8 @@ def answers(refusals=None):
         for request in requests:
             sequences = range(request.first_sequence, request.first_sequence + len(request.records))
             results = [(refusals or {}).get(each, log.PublishResponse(offset=each)) for each in sequences]
-            yield log.PublishBatchResponse(results=results, failed_count=sum(each.HasField("failure") for each in results))
+            failed = sum(each.HasField("failure") for each in results)
+            yield log.PublishBatchResponse(correlation_id=request.correlation_id, results=results, failed_count=failed)
 
     return script
 
@@ -38,8 +39,19 @@ class PublisherTest(unittest.TestCase):
         self.publisher = Publisher(connection, timeout)
         self.addCleanup(self.publisher.close)
         # The lock keeps the publisher's thread from sending before all records are queued.
-        with self.publisher._lock, mock.patch("lograft._publisher._BATCH_SECONDS", math.inf):
-            return [self.publisher.publish("orders", encode("orders", value)) for _ in range(count)]
+        with self.publisher._lock, mock.patch.object(self.publisher._outbox, "_batch_seconds", math.inf):
+            return [self.publisher.publish("orders", None, None, encode(value)) for _ in range(count)]
+
+    def expiring_after(self, *scripts):
+        """The records run out of time when the last of these brokers has failed."""
+        connection = ScriptedConnection(*scripts)
+
+        def avoid(link):
+            if link is connection.links[-1]:
+                self.publisher._outbox._timeout = self.publisher._tick_at = 0.0
+
+        connection.avoid = avoid
+        return connection
 
     def test_waiting_records_share_batches_up_to_the_limits(self):
         small, large = ScriptedConnection(answers()), ScriptedConnection(answers())
@@ -76,7 +88,7 @@ class PublisherTest(unittest.TestCase):
 
         self.assertRaisesRegex(LograftError, "UNKNOWN_TOPIC", self.publisher.flush)
         self.assertEqual((before.result().offset, refused.exception().message, after.result().offset), (1, "no topic", 3))
-        self.assertEqual(self.publisher.publish("orders", encode("orders", "x")).result().offset, 4)
+        self.assertEqual(self.publisher.publish("orders", None, None, encode("x")).result().offset, 4)
         self.assertEqual(sent(connection.links[1]), [(4, 1)])
         self.publisher.flush()
 
@@ -87,14 +99,14 @@ class PublisherTest(unittest.TestCase):
 
         def writes_each(requests):
             for request in requests:
-                yield log.PublishResponse(offset=request.sequence)
+                yield log.PublishResponse(correlation_id=request.correlation_id, offset=request.sequence)
 
         connection = ScriptedConnection(knows_no_batches, writes_each)
 
         self.assertEqual([each.result().offset for each in self.publish(connection, 3)], [1, 2, 3])
         first, second = connection.links
         self.assertEqual(second.requests[0].producer_name, first.requests[0].producer_name)
-        self.assertFalse(second.requests[0].HasField("partition"))
+        self.assertTrue(second.requests[0].HasField("partition"))
         self.assertEqual(connection.avoided, [])
 
     def test_a_record_that_runs_out_of_time_may_be_written(self):
@@ -102,23 +114,22 @@ class PublisherTest(unittest.TestCase):
             next(requests)
             raise death()
 
-        self.publish(ScriptedConnection(dies), 1, timeout=0.0)
+        self.publish(self.expiring_after(dies), 1)
 
         self.assertRaisesRegex(LograftError, "OUTCOME_UNKNOWN", self.publisher.flush)
 
     def test_a_record_whose_stream_is_refused_is_not_written(self):
         def refuses(requests):
             next(requests)
-            self.publisher._timeout = 0.0
             raise LograftError("BUSY", "too many (limit publish-streams)")
 
         def dies(requests):
             next(requests)
             raise death()
 
-        self.publish(ScriptedConnection(refuses), 1)
+        self.publish(self.expiring_after(refuses), 1)
         self.assertRaisesRegex(LograftError, "^BUSY", self.publisher.flush)
-        self.publish(ScriptedConnection(dies, refuses), 1)
+        self.publish(self.expiring_after(dies, refuses), 1)
         self.assertRaisesRegex(LograftError, "^OUTCOME_UNKNOWN", self.publisher.flush)
 
     def test_a_record_of_a_refused_producer_is_not_written_unless_it_was_sent_before(self):
@@ -142,7 +153,7 @@ class PublisherTest(unittest.TestCase):
         with mock.patch("lograft._publisher._IDLE_SECONDS", 0.001):
             self.publish(ScriptedConnection(ends, answers()), 1, timeout=120.0)
             self.assertTrue(has_ended.wait(60))
-        self.assertEqual(self.publisher.publish("orders", encode("orders", "x")).result().offset, 0x3A5C_8000_0002)
+        self.assertEqual(self.publisher.publish("orders", None, None, encode("x")).result().offset, 0x3A5C_8000_0002)
 
     def test_futures_work_whether_they_are_first_used_before_or_after_the_response(self):
         may_answer, called = threading.Event(), []
@@ -170,4 +181,6 @@ class PublisherTest(unittest.TestCase):
             message = Message("orders", value, key, **extra)
             record = log.PublishOneRequest(topic="orders", partition=message.partition, record=to_wire(message))
             record.record.SetInParent()
-            self.assertEqual(encode("orders", value, key, **extra), log.PublishBatchRequest(records=[record]).SerializeToString())
+            encoded = encode(value, as_bytes(key), message.headers, message.timestamp_ms, message.deliver_at_ms)
+            framed = frame("orders", message.partition, encoded)
+            self.assertEqual(framed, log.PublishBatchRequest(records=[record]).SerializeToString())

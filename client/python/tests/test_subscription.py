@@ -1,6 +1,7 @@
 import unittest
 
 from fakes import ScriptedConnection, death
+from lograft._credit import GrowingCredit
 from lograft._reading import Reading
 from lograft._subscription import Subscription
 from lograft.v1 import common_pb2 as common
@@ -32,6 +33,18 @@ class ReadingTest(unittest.TestCase):
 
         self.assertEqual(self.reading.take(1), [])
         self.assertEqual(self.sent, [log.SubscribeRequest(credit_bytes=77)])
+
+    def test_the_window_grows_only_for_a_fast_application_that_has_to_wait(self):
+        def window_mib(seconds_for_a_mib, buffered):
+            sent = []
+            reading = Reading(sent.append, False, GrowingCredit())
+            for step in range(100):
+                reading.on_response(records(step, credit=1 << 20))
+                for _ in range(2 if not buffered else 1):
+                    reading.take(1, step * seconds_for_a_mib)
+            return 1 + sum((each.credit_bytes >> 20) - 1 for each in sent)
+
+        self.assertEqual([window_mib(0.06, False), window_mib(2.0, False), window_mib(0.06, True)], [16, 1, 1])
 
     def test_a_revoked_partition_is_committed_and_released_and_its_credit_goes_back(self):
         self.reading.on_response(records(0, 1, credit=77))

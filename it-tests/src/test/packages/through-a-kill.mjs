@@ -27,7 +27,7 @@ async function first(subscription) {
 const ca = readFileSync(`${process.env.LOGRAFT_SECURITY}/ca.crt`);
 await assert.rejects(connect({ security: { ca, user: "alice", password: "wrong" } }), { code: "UNAUTHENTICATED" });
 
-const cluster = await connect();
+const cluster = await connect({ discover: false });
 await assert.rejects(first(cluster.subscribe("secret")), { code: "TOPIC_AUTHORIZATION_FAILED" });
 await Promise.all([
   assert.rejects(cluster.publishAll([{ topic: "node-missing", value: "x" }]), { code: "UNKNOWN_TOPIC" }),

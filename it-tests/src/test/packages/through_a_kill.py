@@ -43,7 +43,7 @@ def first(subscription):
 trust = lograft.Security.from_directory(os.environ["LOGRAFT_SECURITY"]).ca
 fails("UNAUTHENTICATED", lambda: lograft.connect(security=lograft.Security(trust, "alice", "wrong")))
 
-with lograft.connect() as cluster:
+with lograft.connect(discover=False) as cluster:
     fails("TOPIC_AUTHORIZATION_FAILED", lambda: first(cluster.subscribe("secret")))
     cluster.publish("python-missing", "x")
     cluster.publish("python-odd", bytes(2 << 20))

@@ -103,6 +103,27 @@ class PackagesTest {
         awaitPrograms("passed");
     }
 
+    @Test
+    void writeBesideADeadPartitionThroughBrokersThatTheyLearned() throws Exception {
+        install();
+        brokers.start(root, FEW_PARTITIONS.toArray(String[]::new));
+        Operator operator = new Operator(brokers);
+        operator.awaitsHealth();
+        start(brokers, pythonFolder, interpreter, "beside_a_dead_partition.py").await("ready");
+        start(brokers, nodeFolder, "node", "beside-a-dead-partition.mjs").await("ready");
+
+        brokers.kill(List.of(1));
+        for (Program program : programs) {
+            program.tell("killed");
+        }
+        programs.forEach(program -> program.await("served"));
+        operator.runs("topic add-partitions py-logs --to 5");
+        operator.runs("topic add-partitions js-logs --to 5");
+        brokers.restart(List.of(1));
+
+        awaitPrograms("passed");
+    }
+
     private void install() throws Exception {
         interpreter = output("examples/python-with", "grpc", "google.protobuf", "pip");
         pythonFolder = Files.createDirectory(root.resolve("python"));
@@ -132,7 +153,7 @@ class PackagesTest {
         operator.sees("client list", "lograft-python \\d");
         python.tell("explained");
         programs.forEach(program -> program.await("ready"));
-        // The packages use the first broker of the list while it answers.
+        // Without discovery, the packages use the first broker of the list while it answers.
         brokers.kill(List.of(1));
         for (Program program : programs) {
             program.tell("killed");
@@ -185,6 +206,9 @@ class PackagesTest {
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("output").toFile());
         builder.environment().put("LOGRAFT_BOOTSTRAP", cluster.bootstrap());
+        // The packages must not take the way through a web proxy. This port speaks no CONNECT.
+        builder.environment().keySet().removeIf("no_proxy"::equalsIgnoreCase);
+        builder.environment().put("https_proxy", "http://" + cluster.httpAddress(1));
         Path alice = root.resolve("alice");
         builder.environment().put("LOGRAFT_SECURITY", Files.exists(alice) ? alice.toString() : "");
         Program program = new Program(folder, builder.start());

@@ -2,6 +2,7 @@ package io.lograft.it.speed;
 
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Shell;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Rates over links with a round trip of 60 ms, or of {@code -Dbench.round.trip.ms}. Broker 1 leads all partitions. The
- * topics have {@code flush.mode=os}, so that the disk is not the limit. It needs root, and Python with grpcio.
+ * topics have {@code flush.mode=os}, so that the disk is not the limit. It needs root, npm, and Python with grpcio.
  */
 class LongLinkBench {
     private static final Duration ROUND_TRIP = Duration.ofMillis(Long.getLong("bench.round.trip.ms", 60));
@@ -54,9 +55,33 @@ class LongLinkBench {
         }
         replicate("warming up");
         replicate("replication");
+        System.out.print(sdk(2, 1));
+
+        // Both hops are long: from a package to its broker, and from there to the leader.
+        String python = on(3, "examples/python-with", "grpc", "google.protobuf").strip();
+        on(3, "client/python/assemble", directory.toString());
+        System.out.print(
+                on(3, "env", "PYTHONPATH=" + directory, python, "bench/clients/far.py", brokers.address(2), "alone"));
+        String archive = Shell.inRoot()
+                .run(PATIENCE, "client/node/build", directory.toString())
+                .orFail()
+                .strip();
+        Path installed = Files.createDirectories(directory.resolve("@lograft/client"));
+        on(3, "tar", "-xzf", archive, "-C", installed.toString(), "--strip-components=1");
+        String libraries = directory + ":" + Shell.ROOT.resolve("client/node/node_modules");
+        System.out.print(
+                on(3, "env", "NODE_PATH=" + libraries, "node", "bench/clients/far.cjs", brokers.address(2), "alone"));
+
+        // The SDK cannot reach the leader, so broker 2 relays its calls. Both hops are long again.
+        brokers.stop(List.of(3));
+        brokers.hosts().reset(3, 1);
+        sdk(3, 2).lines().forEach(line -> System.out.println("through a relay, " + line));
+    }
+
+    private String sdk(int host, int bootstrap) throws Exception {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        System.out.print(on(
-                2,
+        return on(
+                host,
                 java,
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
@@ -64,14 +89,8 @@ class LongLinkBench {
                 "-cp",
                 ClusterProcesses.todaysClassPath(),
                 FarClient.class.getName(),
-                brokers.address(1),
-                "alone"));
-
-        // Both hops are long: from Python to its broker, and from there to the leader.
-        String python = on(3, "examples/python-with", "grpc", "google.protobuf").strip();
-        on(3, "client/python/assemble", directory.toString());
-        System.out.print(
-                on(3, "env", "PYTHONPATH=" + directory, python, "bench/clients/far.py", brokers.address(2), "alone"));
+                brokers.address(bootstrap),
+                "alone");
     }
 
     /** The producer is near the leader, and has more in flight than the link needs. */

@@ -1,0 +1,211 @@
+"""Keeps each published record until it has an outcome. It has no thread, clock or socket."""
+
+import functools
+import math
+from collections import deque
+from collections.abc import Callable, Sequence
+from concurrent.futures import Future
+from typing import NamedTuple
+
+from ._batch import BATCH_BYTES, BATCH_RECORDS, Batch, Outcome, running_future
+from ._errors import LograftError, of_failure, refuses_producer, refuses_stream
+from ._failures import Failures
+from ._partitioner import Partitioner
+from ._records import Partition, Published, frame
+from ._send_window import SendWindow
+from .v1 import log_service_pb2 as log
+from .v1 import metadata_pb2
+
+_BUFFER_BYTES = 32 << 20
+_BUFFER_RECORDS = 10_000
+# This many records of stalled partitions leave the buffer's records to the others.
+_STALLED_RECORDS_MAX = 100_000
+# A topic in use is described again after this time. A description of twice the age is not used.
+_REFRESH_SECONDS = 10.0
+# Another process may be creating the topic.
+_MISSING_TOPIC_SECONDS = 2.0
+_LOOKUP_PAUSE_SECONDS = 0.25
+# Sequences from here on tell brokers that the name ends with this process, so they may forget it after ten idle minutes.
+_TEMPORARY_FROM = 0x3A5C_8000_0000
+_TEMPORARY_TIMEOUT_MAX = 300.0
+
+
+class Queued(NamedTuple):
+    """A record as the application published it."""
+
+    topic: str
+    partition: int | None
+    key: bytes | None
+    encoded: bytes
+    sender: object
+    at: float
+    number: int
+    """Counts the records of a publisher."""
+
+
+class Outbox:
+    """A record waits for its topic's description, then joins a batch of its partition, which goes through the window."""
+
+    def __init__(self, timeout: float, wake: Callable[[], None]) -> None:
+        """:param wake: is called when a new record leaves something to send or to look up."""
+        self._timeout = timeout
+        self._wake = wake
+        self._is_temporary = timeout <= _TEMPORARY_TIMEOUT_MAX
+        # The records of a batch share a deadline, so they must be of about one age.
+        self._batch_seconds = min(1.0, timeout / 10)
+        self.window = SendWindow(_TEMPORARY_FROM if self._is_temporary else 0)
+        self.failures = Failures()
+        self.completions: list[Callable[[], None]] = []
+        """They run the application's callbacks, so the owner calls them without its lock."""
+        self.count = 0
+        self._bytes = 0
+        self._stalled_count = 0
+        self._partitioners: dict[str, Partitioner] = {}
+        self._lookups_due: dict[str, float] = {}
+        self._unplaced: dict[str, deque[tuple[Queued, Future[Published]]]] = {}
+        self._batches: dict[Batch, None] = {}
+        self._newest: dict[Partition, Batch] = {}
+
+    def has_room(self) -> bool:
+        return self._bytes < _BUFFER_BYTES and self.count - self._stalled_count < _BUFFER_RECORDS
+
+    def is_settled_up_to(self, number: int) -> bool:
+        return all(batch.number > number for batch in self._batches) and all(
+            waiting[0][0].number > number for waiting in self._unplaced.values()
+        )
+
+    def add(self, record: Queued) -> "Future[Published]":
+        partitioner = self._partitioners.get(record.topic)
+        age = record.at - partitioner.described_at if partitioner else math.inf
+        if partitioner and age < 2 * _REFRESH_SECONDS:
+            future = self._place(record, partitioner, None)
+        else:
+            frame(record.topic, record.partition, b"")  # A wrong type is raised to the caller.
+            future = running_future()
+            self._unplaced.setdefault(record.topic, deque()).append((record, future))
+        if age >= _REFRESH_SECONDS and record.topic not in self._lookups_due:
+            self._lookups_due[record.topic] = record.at
+            self._wake()
+        self.count += 1
+        self._bytes += len(record.encoded)
+        return future
+
+    def _place(self, record: Queued, partitioner: Partitioner, future: "Future[Published] | None") -> "Future[Published]":
+        topic, index, key, encoded, sender, at, number = record
+        size = len(encoded)
+        if index is None:
+            index = partitioner.choose(key, size, self.window.stalled)
+        framed, partition = frame(topic, index, encoded), (topic, index)
+        batch = self._newest.get(partition)
+        is_full = batch is not None and (batch.unsettled == BATCH_RECORDS or batch.size + size > BATCH_BYTES)
+        if batch is None or is_full or batch.sequence or at - batch.opened_at > self._batch_seconds:
+            batch = self._newest[partition] = Batch(partition, number, at)
+            self._batches[batch] = None
+            self.window.add(batch)
+            if is_full or self.window.is_open:
+                self._wake()
+        return batch.add(framed, size, sender, future)
+
+    def topics_to_describe(self, now: float) -> list[str]:
+        return [topic for topic, due in self._lookups_due.items() if due <= now]
+
+    def on_described(self, topic: metadata_pb2.TopicDescription, now: float) -> None:
+        name = topic.name
+        self._lookups_due.pop(name, None)
+        if not topic.HasField("failure"):
+            partitioner = self._partitioners[name] = Partitioner(name, [each.leader >= 0 for each in topic.partitions], now)
+            for record, future in self._unplaced.pop(name, ()):
+                self._place(record, partitioner, future)
+            return
+        self._partitioners.pop(name, None)
+        error = of_failure(topic.failure)
+        if not error.retriable:
+            patience = min(_MISSING_TOPIC_SECONDS, self._timeout / 2) if error.code == "UNKNOWN_TOPIC" else 0.0
+            self._fail_unplaced(name, now - patience, error)
+        if name in self._unplaced:
+            self._lookups_due[name] = now + _LOOKUP_PAUSE_SECONDS
+
+    def on_response(self, response: log.PublishBatchResponse, has_failures: bool) -> LograftError | None:
+        """Returns a failure after which records have to be resent on a new stream.
+
+        :param has_failures: False if no response of this stream had one, which saves a look at each result.
+        """
+        to_retry = None
+        for batch, results in self.window.on_response(response):
+            if batch.unsettled and has_failures:
+                to_retry = self._settle_each(batch, results) or to_retry
+            elif batch.unsettled:
+                self._settle(batch, results)
+            if not batch.unsettled:
+                self.window.release(batch)
+        return to_retry
+
+    def _settle_each(self, batch: Batch, results: Sequence[log.PublishResponse]) -> LograftError | None:
+        """Stops at the first retriable failure, and returns it."""
+        takes_refusal = self._is_temporary and not batch.may_be_written
+        outcomes: list[Outcome] = []
+        to_retry = None
+        for result in results:
+            error = of_failure(result.failure) if result.HasField("failure") else None
+            if error and error.retriable and not (takes_refusal and refuses_producer(error)):
+                batch.may_be_written, to_retry = True, error
+                break
+            if error:
+                self.failures.add(error, 1, batch.number, batch.senders)
+                if error.code in ("UNKNOWN_TOPIC", "UNKNOWN_PARTITION"):
+                    self._partitioners.pop(batch.partition[0], None)
+            outcomes.append(error or result)
+        self._settle(batch, outcomes)
+        return to_retry
+
+    def on_stream_end(self, *, was_refused: bool) -> None:
+        for batch in self.window.in_flight():
+            batch.may_be_written |= not was_refused
+        self.window.restart(list(self._batches))
+
+    def on_tick(self, now: float, cause: LograftError | None) -> None:
+        """Fails the records whose time is over. The cause is why no stream works, if none does."""
+        self.give_up(now - self._timeout, f"within {self._timeout:g} s", cause)
+        stalled = sum(batch.unsettled for batch in self._batches if batch.partition in self.window.stalled)
+        self._stalled_count = min(stalled, _STALLED_RECORDS_MAX)
+        oldest = now - 2 * _REFRESH_SECONDS
+        self._partitioners = {topic: each for topic, each in self._partitioners.items() if each.described_at > oldest}
+
+    def give_up(self, queued_until: float, when: str, cause: LograftError | None) -> None:
+        def failure(place: str, may_be_written: bool) -> LograftError:
+            if cause and (not cause.retriable or (refuses_stream(cause) and not may_be_written)):
+                return cause
+            code, fate = ("OUTCOME_UNKNOWN", "may be") if may_be_written else ("REQUEST_TIMED_OUT", "is not")
+            why = f": {cause}" if cause else ""
+            return LograftError(code, f"a record for {place} was not acknowledged {when}, and {fate} written{why}")
+
+        for topic in list(self._unplaced):
+            self._fail_unplaced(topic, queued_until, failure(topic, False))
+        if late := [batch for batch in self._batches if batch.opened_at <= queued_until]:
+            in_flight = self.window.in_flight()
+            for batch in late:
+                error = failure("{}-{}".format(*batch.partition), batch.may_be_written or batch in in_flight)
+                self.failures.add(error, batch.unsettled, batch.number, batch.senders)
+                self._settle(batch, [error] * batch.unsettled)
+            self.window.drop_settled()
+
+    def _fail_unplaced(self, topic: str, queued_until: float, error: LograftError) -> None:
+        waiting = self._unplaced.get(topic)
+        while waiting and waiting[0][0].at <= queued_until:
+            record, future = waiting.popleft()
+            self.count -= 1
+            self._bytes -= len(record.encoded)
+            self.failures.add(error, 1, record.number, [record.sender])
+            self.completions.append(functools.partial(future.set_exception, error))
+        if not waiting:
+            self._unplaced.pop(topic, None)
+            self._lookups_due.pop(topic, None)
+
+    def _settle(self, batch: Batch, outcomes: Sequence[Outcome]) -> None:
+        self.completions += batch.settle(outcomes)
+        self.count -= len(outcomes)
+        if not batch.unsettled:
+            self._bytes -= batch.size
+            del self._batches[batch]
+            if self._newest.get(batch.partition) is batch:
+                del self._newest[batch.partition]

@@ -1,0 +1,51 @@
+"""Chooses a record's partition once, so that a resent record goes to the same one even if the topic has grown."""
+
+import random
+import struct
+from collections.abc import Container, Sequence
+
+from ._batch import BATCH_BYTES, BATCH_RECORDS
+from ._records import Partition
+
+_SEED = 0x9747B28C
+_MULTIPLIER = 0x5BD1E995
+_MASK = 0xFFFF_FFFF
+_words = struct.Struct("<I").iter_unpack
+
+
+def murmur2(key: bytes) -> int:
+    """The hash of the Java SDK and of Kafka's Java client, without its sign bit."""
+    whole = len(key) & ~3
+    mixed: int = _SEED ^ len(key)
+    for (word,) in _words(key[:whole]):
+        word = word * _MULTIPLIER & _MASK
+        mixed = (mixed * _MULTIPLIER ^ (word ^ word >> 24) * _MULTIPLIER) & _MASK
+    if whole < len(key):
+        mixed = (mixed ^ int.from_bytes(key[whole:], "little")) * _MULTIPLIER & _MASK
+    mixed = (mixed ^ mixed >> 13) * _MULTIPLIER & _MASK
+    return (mixed ^ mixed >> 15) & 0x7FFF_FFFF
+
+
+class Partitioner:
+    """For one topic, as a broker described it at one time."""
+
+    def __init__(self, topic: str, has_leader: Sequence[bool], described_at: float) -> None:
+        self.described_at = described_at
+        self._topic = topic
+        self._has_leader = has_leader
+        self._sticky = random.randrange(len(has_leader))
+        self._records_left = self._bytes_left = 0
+
+    def choose(self, key: bytes | None, size: int, stalled: Container[Partition]) -> int:
+        """Records without a key stay with a partition for a batch's worth, and avoid those that do not work."""
+        count = len(self._has_leader)
+        if key is not None:
+            return murmur2(key) % count
+        if self._records_left == 0 or self._bytes_left < size or (self._topic, self._sticky) in stalled:
+            following = ((self._sticky + step) % count for step in range(1, count + 1))
+            working = (each for each in following if self._has_leader[each] and (self._topic, each) not in stalled)
+            self._sticky = next(working, self._sticky)
+            self._records_left, self._bytes_left = BATCH_RECORDS, BATCH_BYTES
+        self._records_left -= 1
+        self._bytes_left -= size
+        return self._sticky

@@ -1,0 +1,37 @@
+import unittest
+from unittest import mock
+
+from lograft._connection import Connection
+from lograft._discovery import learn_brokers
+from lograft.v1 import metadata_pb2
+
+BROKERS = [
+    {"endpoint": {"host": "in", "port": port}, "external_endpoint": {"host": "out", "port": port}, "fenced": port == 4}
+    for port in (1, 2, 3, 4)
+]
+
+
+def used(listed, cluster_at):
+    """The addresses that a client tries, in their order."""
+
+    def describe(_, address):
+        return cluster_at(address) and metadata_pb2.DescribeClusterResponse(cluster_id=cluster_at(address), brokers=BROKERS)
+
+    connection, addresses = Connection([listed], lambda: None, "test"), []
+    with mock.patch("lograft._discovery._describe", describe):
+        learn_brokers(connection)
+    while connection.address not in addresses:
+        addresses.append(connection.address)
+        connection.avoid(mock.Mock(address=connection.address))
+    return addresses
+
+
+class DiscoveryTest(unittest.TestCase):
+    def test_clients_spread_over_the_live_brokers(self):
+        self.assertEqual({used("service:1", lambda _: "ours")[0] for _ in range(100)}, {"in:1", "in:2", "in:3"})
+
+    def test_a_client_from_outside_stays_with_the_external_addresses(self):
+        self.assertCountEqual(used("out:1", lambda _: "ours"), ["out:1", "out:2", "out:3"])
+
+    def test_an_address_that_leads_nowhere_or_to_another_cluster_is_left_out(self):
+        self.assertEqual(used("tunnel:1", {"tunnel:1": "ours", "in:1": "other", "in:2": "ours"}.get), ["in:2", "tunnel:1"])

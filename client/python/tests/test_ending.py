@@ -1,0 +1,80 @@
+"""Flush, close and the end of the process."""
+
+import asyncio
+import os
+import subprocess
+import sys
+import threading
+import unittest
+
+from fakes import ScriptedConnection
+from lograft import Cluster, LograftError, aio
+from test_publisher import answers, refusal
+
+
+class EndingTest(unittest.IsolatedAsyncioTestCase):
+    def connect(self, script):
+        return aio.Cluster(Cluster(ScriptedConnection(script), 600.0))
+
+    async def test_a_cancelled_flush_leaves_the_failure_to_the_next(self):
+        may_answer = threading.Event()
+        async with self.connect(lambda sent: may_answer.wait() and answers({1: refusal("UNKNOWN_TOPIC")})(sent)) as cluster:
+            record = await cluster.send("orders", "x")
+            flush = asyncio.create_task(cluster.flush())
+            await asyncio.sleep(0)
+            flush.cancel()
+            may_answer.set()
+            await asyncio.gather(record, return_exceptions=True)
+
+            with self.assertRaisesRegex(LograftError, "UNKNOWN_TOPIC"):
+                await cluster.flush()
+
+    async def test_a_failure_is_logged_and_the_flush_of_another_task_does_not_hide_it(self):
+        async def flush():
+            with self.assertRaisesRegex(LograftError, "UNKNOWN_TOPIC"):
+                await cluster.flush()
+
+        with self.assertLogs("lograft", "WARNING"):
+            async with self.connect(answers({1: refusal("UNKNOWN_TOPIC")})) as cluster:
+                await cluster.send("orders", "x")
+                await asyncio.create_task(flush())
+                await flush()
+
+    async def test_flush_and_close_have_time_limits(self):
+        cluster = self.connect(silent)
+        await cluster.send("orders", "x")
+
+        with self.assertRaisesRegex(LograftError, "1 records are still retried"):
+            await cluster.flush(0)
+        self.assertRaisesRegex(LograftError, "still retried", cluster._blocking.flush, 0)
+        self.assertRaisesRegex(LograftError, "before the cluster was closed", cluster._blocking.close, 0)
+
+    async def test_a_cancelled_close_fails_the_waiting_records(self):
+        cluster = self.connect(silent)
+        record = await cluster.send("orders", "x")
+        close = asyncio.create_task(cluster.close())
+        await asyncio.sleep(0)
+        close.cancel()
+
+        with self.assertRaisesRegex(LograftError, "before the cluster was closed"):
+            await record
+
+    def test_a_process_writes_its_records_before_it_exits_or_counts_them(self):
+        def output(script, seconds):
+            program = f"""if True:
+                import logging, lograft
+                from test_ending import *
+                logging.basicConfig(format="%(message)s")
+                lograft._publisher._EXIT_SECONDS = {seconds}
+                Cluster(ScriptedConnection({script}), 600.0).publish("orders", "x").add_done_callback(lambda _: print("done"))
+            """
+            command = [sys.executable, "-B", "-c", program]
+            return subprocess.check_output(command, cwd=os.path.dirname(__file__), stderr=subprocess.STDOUT, text=True)
+
+        self.assertEqual(output("answers()", 60), "done\n")
+        self.assertEqual(output("silent", 0), "the process exits, and 1 unacknowledged records may be lost\n")
+
+
+def silent(requests):
+    list(requests)
+    return []
