@@ -47,6 +47,7 @@ interface Answers {
   "pause-mirror": Done;
   "produce": Produced;
   "promote-mirror": MirrorEnding;
+  "purge-topic": Done;
   "queue": QueuePage;
   "queue-reset-plan": QueueResetPlan;
   "queues": QueueList;
@@ -224,6 +225,7 @@ type DeletedTopic = {
   remoteBytes: number;
   deletedMs: number;
   restorableUntilMs: number | null;
+  brokersWithLogs: number[];
 };
 type Directory = {
   path: string;
@@ -526,6 +528,7 @@ type Restorable = {
   id: string;
   partitionCount: number;
   deletedMs: number | null;
+  purgeDenial: string | null;
 };
 type Restored = {
   warnings: string[];

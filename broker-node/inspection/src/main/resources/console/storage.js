@@ -107,6 +107,8 @@ function deletedTopics(all) {
       Deleted: (one) => moment(one.deletedMs),
       "Can be restored until": (one) =>
         one.restorableUntilMs === null ? pill("too late", "warn") : moment(one.restorableUntilMs),
+      "Logs on the brokers": (one) =>
+        one.brokersWithLogs.length === 0 ? "–" : pill("waiting for the last upload", "warn"),
     }),
   ];
 }

@@ -32,7 +32,7 @@ export const restoreTopic = (topic, id, denial) => ({
   title: `Restore topic ${topic}`,
   denial,
   fields: () => [
-    el("p", {}, "It gets back its settings, its uploaded records and the offsets of its groups."),
+    el("p", {}, "It gets back its settings, its records and the offsets of its groups."),
     field("New name, if another topic has this one now", "as", {}, "text", topic),
   ],
   run: async (values) => {
@@ -40,6 +40,19 @@ export const restoreTopic = (topic, id, denial) => ({
     const { warnings } = await ask("restore-topic", { topic, id, as: name }, "POST");
     location.hash = address("topic", { topic: name });
     return [`Topic ${name} is restored.`, ...warnings].join(" ");
+  },
+});
+
+/** @param {string} topic @param {string} id @param {string | null} denial @returns {Action} */
+export const purgeTopic = (topic, id, denial) => ({
+  label: "Purge",
+  title: `Purge the deleted topic ${topic}`,
+  denial,
+  warning: "Its records leave the brokers and remote storage. This cannot be undone.",
+  typed: topic,
+  run: async () => {
+    await ask("purge-topic", { topic, id }, "POST");
+    return `The deleted topic ${topic} is purged.`;
   },
 });
 

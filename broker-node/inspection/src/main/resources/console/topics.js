@@ -4,7 +4,7 @@ import { cancelMove } from "./broker-actions.js";
 import { choice, el, field, heading, link, pager, search, silence, state, table } from "./elements.js";
 import { bytes, count, rate, time } from "./format.js";
 import { feed, live } from "./requests.js";
-import { createTopic, restoreTopic } from "./topic-actions.js";
+import { createTopic, purgeTopic, restoreTopic } from "./topic-actions.js";
 
 /** @import { Page } from "./requests.js" */
 
@@ -61,7 +61,8 @@ function deletedTopics({ deleted, restoreDenial }) {
       Topic: (one) => one.name,
       "#Partitions": (one) => count(one.partitionCount),
       Deleted: (one) => (one.deletedMs === null ? "just now" : time(one.deletedMs)),
-      "#": (one) => action(restoreTopic(one.name, one.id, restoreDenial)),
+      "#": (one) =>
+        actions(restoreTopic(one.name, one.id, restoreDenial), purgeTopic(one.name, one.id, one.purgeDenial)),
     }),
   ];
 }

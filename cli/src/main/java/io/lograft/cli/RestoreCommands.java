@@ -23,7 +23,8 @@ final class RestoreCommands {
     private static final String SKIPPED_OFFSETS =
             "from metadata version 7 on, new records follow a gap of offsets, so that no lost record's offset is used again";
 
-    private record TopicOutcome(@Json.Flat TopicRow topic, List<RiskWords.Risk> groupsAtRisk, List<String> notes) {}
+    private record TopicOutcome(
+            @Json.Flat TopicRow topic, List<RiskWords.Risk> groupsAtRisk, List<String> notes, boolean complete) {}
 
     private record ClusterOutcome(
             boolean executed,
@@ -56,6 +57,36 @@ final class RestoreCommands {
 
     private RestoreCommands() {}
 
+    /** A verb about one deleted topic. */
+    abstract static class DeletedTopicVerb extends ClusterVerb {
+        @Parameters(paramLabel = "NAME", description = "Name of the topic.")
+        String name;
+
+        @Option(names = "--id", paramLabel = "ID", description = "Which one, if several deleted topics have the name.")
+        private String id;
+
+        Optional<TopicId> id() {
+            if (id != null && !id.matches("\\p{XDigit}{32}")) {
+                throw wrongUsage("--id takes 32 hexadecimal digits, as \"storage status\" shows them");
+            }
+            return Optional.ofNullable(id).map(TopicId::parse);
+        }
+    }
+
+    /** {@code topic purge}. */
+    @Command(
+            name = "purge",
+            description = "Give a deleted topic up for good, and free its room on the brokers and in remote storage.",
+            footer = {"", "Example:", "  lograft topic purge orders"})
+    static final class PurgeTopic extends DeletedTopicVerb {
+        @Override
+        protected Result run(CliContext context, Lograft cluster) {
+            cluster.admin().restores().purgeTopic(name, id());
+            record Purged(String purged) {}
+            return Result.of(new Purged(name), "purged the deleted topic " + name);
+        }
+    }
+
     /** {@code topic restore}. */
     @Command(
             name = "restore",
@@ -63,22 +94,14 @@ final class RestoreCommands {
                     "Bring a deleted topic back from remote storage, with its settings and the offsets of its groups.",
             footer = {
                 "",
-                "The topic must have had remote.storage.enable=true. Records that were not uploaded are lost.",
+                "The topic must have had remote.storage.enable=true. It is kept for a day by default.",
                 "",
                 "Examples:",
                 "  lograft storage status",
                 "  lograft topic restore orders",
                 "  lograft topic restore orders --as orders-before"
             })
-    static final class RestoreTopic extends ClusterVerb {
-        @Parameters(paramLabel = "NAME", description = "Name of the topic.")
-        private String name;
-
-        @Option(
-                names = "--id",
-                paramLabel = "ID",
-                description = "Which one to restore, if several deleted topics have the name.")
-        private String id;
+    static final class RestoreTopic extends DeletedTopicVerb {
 
         @Option(
                 names = "--as",
@@ -88,25 +111,28 @@ final class RestoreCommands {
 
         @Override
         protected Result run(CliContext context, Lograft cluster) {
-            if (id != null && !id.matches("\\p{XDigit}{32}")) {
-                throw wrongUsage("--id takes 32 hexadecimal digits, as \"storage status\" shows them");
-            }
-            RestoreAdmin.RestoredTopicReport report = cluster.admin()
-                    .restores()
-                    .restoreTopicAs(
-                            name, Optional.ofNullable(id).map(TopicId::parse), newName == null ? name : newName);
+
+            RestoreAdmin.RestoredTopicReport report =
+                    cluster.admin().restores().restoreTopicAs(name, id(), newName == null ? name : newName);
             RestoredTopic topic = report.topic();
-            TopicOutcome json = new TopicOutcome(json(topic), RiskWords.json(report.groupsAtRisk()), report.notes());
+            TopicOutcome json = new TopicOutcome(
+                    json(topic), RiskWords.json(report.groupsAtRisk()), report.notes(), report.isComplete());
             return Result.of(json, out -> {
                 out.println("restored topic " + name + (topic.name().equals(name) ? "" : " as " + topic.name()));
-                out.print(table(List.of(topic)));
+                if (report.isComplete()) {
+                    out.println("all records are back, and its groups and queues continue where they were");
+                } else {
+                    out.print(table(List.of(topic)));
+                }
                 report.notes().forEach(note -> out.println("note: " + note));
                 if (!topic.name().equals(name)) {
                     out.println(
                             "note: groups and queues find the old records only under the new name; for a queue, run:"
                                     + " lograft queue alter QUEUE --add-topic " + topic.name());
                 }
-                out.println("note: " + SKIPPED_OFFSETS);
+                if (!report.isComplete()) {
+                    out.println("note: " + SKIPPED_OFFSETS);
+                }
                 RiskWords.lines(report.groupsAtRisk()).forEach(out::println);
             });
         }

@@ -31,6 +31,7 @@ import picocli.CommandLine.Parameters;
             TopicCommand.AddPartitions.class,
             TopicCommand.Delete.class,
             RestoreCommands.RestoreTopic.class,
+            RestoreCommands.PurgeTopic.class,
             TopicCommand.DeleteRecords.class,
             ElectLeaderCommand.class
         })
@@ -256,7 +257,7 @@ final class TopicCommand extends NounCommand {
                     .then(() -> {
                         if (isRestorable) {
                             context.err()
-                                    .println("note: its uploaded records are kept for remote.storage.delete.delay.ms,"
+                                    .println("note: it can be restored for remote.storage.delete.delay.ms,"
                                             + " a day by default; to undo this, run: "
                                             + context.againstThisCluster(
                                                     "lograft topic restore " + TerminalText.shellWord(name)));

@@ -241,6 +241,7 @@ class EveryCommandTest {
                                 + "note: topic größe has 6 leftover keys with 100 bytes"),
                 new Row(Cluster.TOPICS, "cluster backup --help", "Usage: lograft cluster backup"),
                 new Row(Cluster.TOPICS, "topic restore --help", "Usage: lograft topic restore"),
+                new Row(Cluster.TOPICS, "topic purge --help", "Usage: lograft topic purge"),
                 new Row(Cluster.TOPICS, "cluster balance status --help", "Usage: lograft cluster balance status"),
                 new Row(Cluster.TOPICS, "broker maintenance --help", "Usage: lograft broker maintenance"),
                 new Row(Cluster.TOPICS, "broker replace --help", "Usage: lograft broker replace"),

@@ -34,9 +34,8 @@ import java.util.concurrent.CompletableFuture;
  * }</pre>
  *
  * <p>May be used by many threads at once; has no state and is not closed. The blocking methods throw {@link
- * LograftException}; the futures of the others fail with it. A creation or deletion whose answer was lost is tried
- * again and may then report TOPIC_ALREADY_EXISTS or UNKNOWN_TOPIC; so is a change of the voters, which may then report
- * ALREADY_A_VOTER or UNKNOWN_VOTER.
+ * LograftException}; the futures of the others fail with it. A change whose answer was lost is tried again, and succeeds
+ * if it then turns out to be made.
  */
 public final class Admin implements QueueTopics {
     /** Instead of an offset, for {@link #deleteRecords}: all that is committed by then. */
@@ -324,7 +323,7 @@ public final class Admin implements QueueTopics {
 
     /**
      * Ends reassignments that are under way: the partitions go back to the replicas from before. Refused with
-     * NO_REASSIGNMENT where there is none, which after a lost answer may mean that it is cancelled.
+     * NO_REASSIGNMENT where there is none.
      */
     public List<ReassignmentOutcome> cancelReassignments(Collection<TopicPartition> partitions) {
         return join(cancelReassignmentsAsync(partitions));

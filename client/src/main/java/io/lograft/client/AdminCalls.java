@@ -4,6 +4,7 @@ import io.grpc.MethodDescriptor;
 import io.lograft.client.core.RetryRule;
 import io.lograft.client.transport.Calls;
 import io.lograft.client.transport.Session;
+import io.lograft.model.ErrorCode;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -25,6 +26,26 @@ final class AdminCalls {
     /** Waits for the answer of any broker. */
     <Q, R> R ask(MethodDescriptor<Q, R> method, Q request) {
         return join(call(always(method, request), Function.identity()));
+    }
+
+    /** Waits for a removal. After a lost answer, the refusal {@code absent} says that it is done. */
+    <Q, R> void remove(MethodDescriptor<Q, R> method, Q request, ErrorCode absent) {
+        join(call(once(method, request, absent), answer -> null));
+    }
+
+    /** A change whose repetition is refused with {@code whereDone}. Its answer is null if an earlier attempt has made it. */
+    static <Q, R> Calls.Question<Q, R> once(MethodDescriptor<Q, R> method, Q request, ErrorCode whereDone) {
+        return new Calls.Question<>(method, request, answer -> null, whereDone);
+    }
+
+    /** For an answer that has another meaning if an earlier attempt may have made the change. */
+    <Q, R, T> CompletableFuture<T> change(
+            MethodDescriptor<Q, R> method, Q request, Function<Calls.Reply<R>, T> decode) {
+        return decoded(
+                session.calls()
+                        .anyBroker(always(method, request), timeoutMs)
+                        .thenApply(reply -> reply.map(answer -> reply)),
+                decode);
     }
 
     /** A question whose answer is never a refusal. */

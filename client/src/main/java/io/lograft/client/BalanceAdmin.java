@@ -1,5 +1,6 @@
 package io.lograft.client;
 
+import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.BalanceServiceGrpc;
 import io.lograft.proto.v1.DescribeBalanceRequest;
@@ -11,6 +12,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * Watches and steers how a cluster heals and balances itself.
@@ -78,7 +80,10 @@ public final class BalanceAdmin {
 
     /** The same, and the cluster forgets the broker once it is stopped and does not vote. */
     public void decommissionAndForget(int brokerId, long throttleBytesPerSecond) {
-        retire(order(brokerId, throttleBytesPerSecond).setForgets(true));
+        calls.remove(
+                BalanceServiceGrpc.getRetireBrokerMethod(),
+                order(brokerId, throttleBytesPerSecond).setForgets(true).build(),
+                ErrorCode.UNKNOWN_BROKER);
     }
 
     /** Gives a broker's replicas and its vote to another one. The cluster forgets it once it is stopped. */
@@ -93,7 +98,15 @@ public final class BalanceAdmin {
 
     private Map<TopicPartition, List<Integer>> askToRebalance(RebalanceClusterRequest.Builder request) {
         Map<TopicPartition, List<Integer>> targets = new TreeMap<>();
-        calls.ask(BalanceServiceGrpc.getRebalanceClusterMethod(), request.build())
+        var reply = AdminCalls.join(
+                calls.change(BalanceServiceGrpc.getRebalanceClusterMethod(), request.build(), Function.identity()));
+        if (reply.mayBeDone() && !request.getValidateOnly()) {
+            // The second plan lacks the moves that an attempt without an answer has begun.
+            status().moves().stream()
+                    .filter(move -> !move.isAdvice() && move.reason().equals("REBALANCE"))
+                    .forEach(move -> targets.put(move.partition(), move.targetReplicas()));
+        }
+        reply.answer()
                 .getTargetsList()
                 .forEach(target -> targets.put(
                         new TopicPartition(target.getTopic(), target.getPartition()),

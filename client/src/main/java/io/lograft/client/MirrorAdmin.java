@@ -151,7 +151,13 @@ public final class MirrorAdmin {
 
     /** Throws with UNSAFE_CHANGE while the mirror has read-only topics. */
     public void delete(String name) {
-        alter(name, MirrorAction.MIRROR_ACTION_DELETE);
+        calls.remove(
+                MirrorServiceGrpc.getAlterMirrorMethod(),
+                AlterMirrorRequest.newBuilder()
+                        .setName(name)
+                        .setAction(MirrorAction.MIRROR_ACTION_DELETE)
+                        .build(),
+                ErrorCode.UNKNOWN_MIRROR);
     }
 
     private void alter(String name, MirrorAction action) {

@@ -5,6 +5,8 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.BackupServiceGrpc;
+import io.lograft.proto.v1.FindDeletedTopicRequest;
+import io.lograft.proto.v1.PurgeTopicRequest;
 import io.lograft.proto.v1.RestorableTopic;
 import io.lograft.proto.v1.RestoreClusterRequest;
 import io.lograft.proto.v1.RestoreClusterResponse;
@@ -128,8 +130,14 @@ public final class RestoreAdmin {
      * The outcome of a topic's restore.
      *
      * @param notes sentences for the operator
+     * @param isComplete every acknowledged record is back, also those that {@code topic} does not count as uploaded
      */
-    public record RestoredTopicReport(RestoredTopic topic, List<GroupAtRisk> groupsAtRisk, List<String> notes) {}
+    public record RestoredTopicReport(
+            RestoredTopic topic, List<GroupAtRisk> groupsAtRisk, List<String> notes, boolean isComplete) {
+        public RestoredTopicReport(RestoredTopic topic, List<GroupAtRisk> groupsAtRisk, List<String> notes) {
+            this(topic, groupsAtRisk, notes, false);
+        }
+    }
 
     /**
      * A restore point in remote storage.
@@ -171,7 +179,7 @@ public final class RestoreAdmin {
     }
 
     /**
-     * Recreates a deleted topic with its settings, its uploaded records and the offsets of its groups. Throws with
+     * Recreates a deleted topic with its settings, its records and the offsets of its groups. Throws with
      * UNKNOWN_TOPIC, with TOPIC_ALREADY_EXISTS, or with RESTORE_FAILED if it is too late or the name is ambiguous.
      */
     public RestoredTopic restoreTopic(String name) {
@@ -191,16 +199,53 @@ public final class RestoreAdmin {
      * @param id needed if several deleted topics have the name
      */
     public RestoredTopicReport restoreTopicAs(String name, Optional<TopicId> id, String newName) {
-        RestoreTopicRequest.Builder request = RestoreTopicRequest.newBuilder()
-                .setName(name)
-                .setTopicId(id.map(WireBytes::topicId).orElse(ByteString.EMPTY));
+        RestoreTopicRequest.Builder request = RestoreTopicRequest.newBuilder().setName(name);
         if (!newName.equals(name)) {
             requireNewNames(newName);
             request.setNewName(newName);
         }
+        request.setTopicId(idOf(name, id));
         RestoreTopicResponse answer = calls.ask(RestoreServiceGrpc.getRestoreTopicMethod(), request.build());
         return new RestoredTopicReport(
-                topic(answer.getTopic()), groups(answer.getGroupsAtRiskList()), List.copyOf(answer.getNotesList()));
+                topic(answer.getTopic()),
+                groups(answer.getGroupsAtRiskList()),
+                List.copyOf(answer.getNotesList()),
+                answer.getIsComplete());
+    }
+
+    /**
+     * Gives a deleted topic up for good. Its logs leave the brokers at once, and its objects when the store answers. Throws
+     * as {@link #restoreTopic(String)} does.
+     *
+     * @param id needed if several deleted topics have the name
+     */
+    public void purgeTopic(String name, Optional<TopicId> id) {
+        calls.remove(
+                RestoreServiceGrpc.getPurgeTopicMethod(),
+                PurgeTopicRequest.newBuilder()
+                        .setName(name)
+                        .setTopicId(idOf(name, id))
+                        .build(),
+                ErrorCode.UNKNOWN_TOPIC);
+    }
+
+    /** Only by the id can a broker tell that an attempt whose answer was lost has done the work. */
+    private ByteString idOf(String name, Optional<TopicId> id) {
+        if (id.isPresent()) {
+            return WireBytes.topicId(id.get());
+        }
+        try {
+            return calls.ask(
+                            RestoreServiceGrpc.getFindDeletedTopicMethod(),
+                            FindDeletedTopicRequest.newBuilder().setName(name).build())
+                    .getTopicId();
+        } catch (LograftException refused) {
+            if (refused.code() != ErrorCode.UNSUPPORTED_VERSION) {
+                throw refused;
+            }
+            // Brokers before 0.5.0 choose by the name.
+            return ByteString.EMPTY;
+        }
     }
 
     /** An older broker would ignore the new name, and any broker an empty one. */

@@ -193,7 +193,10 @@ public final class SchemaAdmin {
         ask(SchemaServiceGrpc.getAlterSchemaConfigMethod(), request.build());
     }
 
-    /** Returns the numbers of the deleted versions. Throws with UNSAFE_CHANGE if another schema refers to one. */
+    /**
+     * Returns the numbers of the deleted versions, or none if the answer with them was lost. Throws with UNSAFE_CHANGE if
+     * another schema refers to one.
+     */
     public List<Integer> deleteSubject(String subject, Deletion deletion) {
         return delete(subject, 0, deletion);
     }
@@ -205,7 +208,8 @@ public final class SchemaAdmin {
         }
         // A call that is repeated after a lost answer must not delete the version before it as well.
         int number = version == SchemaVersion.LATEST ? latest(subject, deletion) : version;
-        return delete(subject, number, deletion).get(0);
+        delete(subject, number, deletion);
+        return number;
     }
 
     private int latest(String subject, Deletion deletion) {
@@ -220,7 +224,10 @@ public final class SchemaAdmin {
                 .setPermanent(deletion != Deletion.SOFT)
                 .setForce(deletion == Deletion.FORCED)
                 .build();
-        return ask(SchemaServiceGrpc.getDeleteSchemaMethod(), request).getVersionsList();
+        return AdminCalls.join(calls.callLongRunning(
+                AdminCalls.once(SchemaServiceGrpc.getDeleteSchemaMethod(), request, ErrorCode.UNKNOWN_SCHEMA),
+                BROKER_TIME,
+                answer -> answer == null ? List.of() : answer.getVersionsList()));
     }
 
     /**

@@ -92,7 +92,8 @@ final class StorageReplies {
                 topic.getPartitionCount(),
                 topic.getRemoteBytes(),
                 Instant.ofEpochMilli(topic.getDeletedMs()),
-                when(topic.hasRestorableUntilMs(), Instant.ofEpochMilli(topic.getRestorableUntilMs())));
+                when(topic.hasRestorableUntilMs(), Instant.ofEpochMilli(topic.getRestorableUntilMs())),
+                List.copyOf(topic.getBrokersWithLogsList()));
     }
 
     private static StorageStatus.Incident incident(StoreFailure failure) {

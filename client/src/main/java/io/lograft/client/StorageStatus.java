@@ -170,6 +170,7 @@ public record StorageStatus(
      * A deleted topic whose objects are still in the store.
      *
      * @param restorableUntil empty once the deletion of its objects has begun
+     * @param brokersWithLogs they keep its logs until the last records are uploaded
      */
     public record DeletedTopic(
             String name,
@@ -177,5 +178,16 @@ public record StorageStatus(
             int partitionCount,
             long remoteBytes,
             Instant deleted,
-            Optional<Instant> restorableUntil) {}
+            Optional<Instant> restorableUntil,
+            List<Integer> brokersWithLogs) {
+        public DeletedTopic(
+                String name,
+                TopicId id,
+                int partitionCount,
+                long remoteBytes,
+                Instant deleted,
+                Optional<Instant> restorableUntil) {
+            this(name, id, partitionCount, remoteBytes, deleted, restorableUntil, List.of());
+        }
+    }
 }

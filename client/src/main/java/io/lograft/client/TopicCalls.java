@@ -22,6 +22,7 @@ import io.lograft.proto.v1.ElectLeadersRequest;
 import io.lograft.proto.v1.ElectionType;
 import io.lograft.proto.v1.ListTopicsRequest;
 import io.lograft.proto.v1.MetadataServiceGrpc;
+import io.lograft.wire.ErrorCodes;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -46,8 +47,19 @@ final class TopicCalls {
                 ErrorCode.TOPIC_ALREADY_EXISTS);
         return calls.call(question, reply -> reply.getResults(0))
                 .thenCompose(result -> result.hasFailure()
-                        ? listed(result.getName())
+                        ? listed(result.getName()).thenApply(found -> requireAsAsked(found, topic))
                         : CompletableFuture.completedFuture(AdminReplies.listing(result)));
+    }
+
+    /** The lost answer may have been a refusal too. */
+    private static TopicListing requireAsAsked(TopicListing found, NewTopic asked) {
+        if ((asked.partitionCount() > 0 && asked.partitionCount() != found.partitionCount())
+                || (asked.replicationFactor() > 0 && asked.replicationFactor() != found.replicationFactor())) {
+            throw new LograftException(
+                    ErrorCode.TOPIC_ALREADY_EXISTS,
+                    "topic " + found.name() + " exists, with other partitions or replicas");
+        }
+        return found;
     }
 
     /** It looks first, because a user who may use a topic often may not create one. */
@@ -130,9 +142,18 @@ final class TopicCalls {
                                 ? ElectionType.ELECTION_TYPE_UNCLEAN
                                 : ElectionType.ELECTION_TYPE_PREFERRED)
                 .build();
-        return calls.call(
-                always(AdminServiceGrpc.getElectLeadersMethod(), request),
-                reply -> reply.getResultsList().stream()
+        return calls.change(
+                AdminServiceGrpc.getElectLeadersMethod(),
+                request,
+                reply -> reply.answer().getResultsList().stream()
+                        // Without named partitions, this refusal is the usual answer for those that were in order.
+                        .map(result -> reply.mayBeDone()
+                                        && !partitions.isEmpty()
+                                        && ErrorCodes.fromProto(
+                                                        result.getFailure().getCode())
+                                                == ErrorCode.ELECTION_NOT_NEEDED
+                                ? result.toBuilder().clearFailure().build()
+                                : result)
                         .map(AdminReplies::election)
                         .toList());
     }

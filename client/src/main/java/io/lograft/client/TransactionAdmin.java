@@ -8,6 +8,7 @@ import io.lograft.client.transport.LeaderQuestion;
 import io.lograft.client.transport.Session;
 import io.lograft.client.transport.WireFailures;
 import io.lograft.client.transport.group.Coordinator;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.AbortTransactionRequest;
 import io.lograft.proto.v1.DescribeGroupsRequest;
@@ -85,15 +86,24 @@ public final class TransactionAdmin {
                 view());
     }
 
-    /** Aborts the open transaction as its timeout would, and returns it as it was before. */
+    /** Aborts the open transaction as its timeout would, and returns it as it was before, or is after a lost answer. */
     public TransactionDescription abort(String transactionalId) {
         AbortTransactionRequest request = AbortTransactionRequest.newBuilder()
                 .setTransactionalId(transactionalId)
                 .build();
-        return description(
-                ask(transactionalId, TransactionServiceGrpc.getAbortTransactionMethod(), request)
-                        .getTransaction(),
-                view());
+        var reply = Coordinator.ofTransactionalId(session, transactionalId)
+                .ask(TransactionServiceGrpc.getAbortTransactionMethod(), request, timeoutMs);
+        Calls.Reply<?> ended = reply.join();
+        if (ended.mayBeDone()
+                && ended.failure() != null
+                && ended.failure().code() == ErrorCode.INVALID_TRANSACTION_STATE) {
+            // Its producer may have committed it instead.
+            TransactionDescription now = describe(transactionalId);
+            if (now.state().endsWith("Abort")) {
+                return now;
+            }
+        }
+        return description(answer(reply).getTransaction(), view());
     }
 
     /** The transactions that are open in a partition, the oldest first. Asks its leader once. */

@@ -1,8 +1,9 @@
 package io.lograft.client;
 
 import static io.lograft.client.AdminCalls.always;
+import static io.lograft.client.AdminCalls.once;
 
-import io.grpc.MethodDescriptor;
+import io.lograft.client.transport.Calls;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.AddVoterRequest;
 import io.lograft.proto.v1.AdminServiceGrpc;
@@ -11,8 +12,11 @@ import io.lograft.proto.v1.DescribeQuorumRequest;
 import io.lograft.proto.v1.RemoveVoterRequest;
 import io.lograft.proto.v1.TransferMetadataLeadershipRequest;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** Builds the requests of {@link Admin} about the metadata quorum. For all threads. */
 final class VoterCalls {
@@ -34,7 +38,7 @@ final class VoterCalls {
                 .setBrokerId(brokerId)
                 .setTimeoutMs((int) timeout.toMillis())
                 .build();
-        return change(AdminServiceGrpc.getAddVoterMethod(), request, timeout);
+        return change(once(AdminServiceGrpc.getAddVoterMethod(), request, ErrorCode.ALREADY_A_VOTER), timeout);
     }
 
     CompletableFuture<QuorumDescription.Change> removeVoter(int brokerId, Duration timeout) {
@@ -42,7 +46,7 @@ final class VoterCalls {
                 .setBrokerId(brokerId)
                 .setTimeoutMs((int) timeout.toMillis())
                 .build();
-        return change(AdminServiceGrpc.getRemoveVoterMethod(), request, timeout);
+        return change(once(AdminServiceGrpc.getRemoveVoterMethod(), request, ErrorCode.UNKNOWN_VOTER), timeout);
     }
 
     /** True if it changed the quorum. Needs no call of its own, so it works with brokers of every release. */
@@ -79,16 +83,30 @@ final class VoterCalls {
     private CompletableFuture<QuorumDescription.Change> transfer(
             TransferMetadataLeadershipRequest.Builder request, Duration timeout) {
         return change(
-                AdminServiceGrpc.getTransferMetadataLeadershipMethod(),
-                request.setTimeoutMs((int) timeout.toMillis()).build(),
+                always(
+                        AdminServiceGrpc.getTransferMetadataLeadershipMethod(),
+                        request.setTimeoutMs((int) timeout.toMillis()).build()),
                 timeout);
     }
 
     private <Q> CompletableFuture<QuorumDescription.Change> change(
-            MethodDescriptor<Q, ChangeQuorumResponse> method, Q request, Duration timeout) {
-        return calls.callLongRunning(
-                always(method, request),
-                timeout,
-                answer -> new QuorumDescription.Change(answer.getLeaderId(), List.copyOf(answer.getVotersList())));
+            Calls.Question<Q, ChangeQuorumResponse> question, Duration timeout) {
+        return calls.callLongRunning(question, timeout, Function.identity())
+                .thenCompose(answer -> answer == null
+                        ? describeQuorum().thenCombine(new BrokerCalls(calls).describeCluster(), VoterCalls::outcome)
+                        : CompletableFuture.completedFuture(new QuorumDescription.Change(
+                                answer.getLeaderId(), List.copyOf(answer.getVotersList()))));
+    }
+
+    /** What the lost answer has said. */
+    private static QuorumDescription.Change outcome(QuorumDescription quorum, ClusterDescription cluster) {
+        Map<Integer, String> ports = new HashMap<>();
+        cluster.brokers().forEach(broker -> ports.put(broker.id(), "/" + broker.port()));
+        return new QuorumDescription.Change(
+                quorum.leaderId(),
+                quorum.voters().stream()
+                        .map(voter ->
+                                voter.brokerId() + "@" + voter.address() + ports.getOrDefault(voter.brokerId(), ""))
+                        .toList());
     }
 }

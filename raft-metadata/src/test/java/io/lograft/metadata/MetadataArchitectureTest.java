@@ -27,7 +27,8 @@ final class MetadataArchitectureTest {
     static final ArchRule SETTING_USES_THE_MODEL_ONLY = only(SETTING, JAVA, "java.time", COLLECTIONS, MODEL);
 
     @ArchTest
-    static final ArchRule COMMAND_USES_SETTING = only(COMMAND, JAVA, "java.nio.charset", COLLECTIONS, MODEL, SETTING);
+    static final ArchRule COMMAND_USES_SETTING =
+            only(COMMAND, JAVA, "java.math", "java.nio.charset", COLLECTIONS, MODEL, SETTING);
 
     @ArchTest
     static final ArchRule IMAGE_USES_COMMAND =
@@ -45,6 +46,7 @@ final class MetadataArchitectureTest {
             CODEC,
             JAVA,
             COLLECTIONS,
+            "java.math",
             "java.nio",
             MODEL,
             COMMAND,

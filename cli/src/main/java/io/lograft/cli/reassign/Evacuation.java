@@ -9,9 +9,11 @@ import io.lograft.client.Admin;
 import io.lograft.client.BalanceDescription;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.LograftException;
+import io.lograft.client.StorageStatus;
 import io.lograft.client.TopicDescription;
 import io.lograft.client.reassign.ReassignmentOptions;
 import io.lograft.client.reassign.ReassignmentOutcome;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.Amount;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -106,6 +108,31 @@ public final class Evacuation {
                     .filter(holdup -> holdup.isBlocking() && holdup.brokerId() == brokerId && told.add(holdup.text()))
                     .forEach(holdup -> context.err().println("waiting: " + BalanceFindings.sentence(holdup)));
         });
+        if (Patience.throughOutage(admin::describeCluster).metadataVersion() >= MetadataVersion.BROKER_HEALTH) {
+            awaitDeletedTopics();
+        }
+    }
+
+    /** The controller also moves the logs of deleted topics that are not uploaded yet, which no list of topics shows. */
+    private void awaitDeletedTopics() throws InterruptedException {
+        while (true) {
+            List<String> names = Patience.throughOutage(() -> admin.storage().status("")).deletedTopics().stream()
+                    .filter(topic -> topic.brokersWithLogs().contains(brokerId))
+                    .map(StorageStatus.DeletedTopic::name)
+                    .toList();
+            if (names.isEmpty()) {
+                return;
+            }
+            String obstacle = "broker " + brokerId
+                    + " still has logs of deleted topics, which \"topic purge\" would give up: " + Amount.some(names);
+            if (told.add(obstacle)) {
+                context.err().println("waiting: " + obstacle);
+            }
+            checkedStatus();
+            if (patience.isOver()) {
+                throw new CliFailure("REQUEST_TIMED_OUT", obstacle);
+            }
+        }
     }
 
     /** The controller's status. Throws if the order was taken back. */

@@ -64,6 +64,7 @@ final class StorageStatusCommand extends ClusterVerb {
                             if (!status.deletedTopics().isEmpty()) {
                                 out.println();
                                 out.print(tables.deletedTopics());
+                                tables.waitingLogs().forEach(note -> out.println("note: " + note));
                             }
                         })
                 .then(() -> {

@@ -7,6 +7,7 @@ import io.lograft.model.Amount;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -110,6 +111,17 @@ record StorageTables(StorageStatus status, Instant now) {
                             .orElse("too late: its objects are being deleted"));
         }
         return table;
+    }
+
+    /** A sentence for each deleted topic that still takes room on the brokers. */
+    List<String> waitingLogs() {
+        return status.deletedTopics().stream()
+                .filter(topic -> !topic.brokersWithLogs().isEmpty())
+                .map(topic -> "the logs of the deleted topic " + topic.name() + " stay on broker "
+                        + Table.numbers(topic.brokersWithLogs())
+                        + " until its last records are in the store; to give it up and free the disks, run: lograft topic purge "
+                        + topic.name() + " --id " + topic.id())
+                .toList();
     }
 
     private static Object ofLeader(StorageStatus.Partition partition, Function<StorageStatus.Leader, Object> cell) {

@@ -53,7 +53,7 @@ final class DeleteSchemaCommand extends ClusterVerb {
                 : List.of(schemas.deleteVersion(subject, version, deletion));
         return Result.of(
                 new Deleted(subject, versions, isPermanent),
-                "deleted " + Amount.of(versions.size(), "version") + " of " + subject
-                        + (isPermanent ? " permanently" : " softly"));
+                "deleted " + (versions.isEmpty() ? "all versions" : Amount.of(versions.size(), "version")) + " of "
+                        + subject + (isPermanent ? " permanently" : " softly"));
     }
 }

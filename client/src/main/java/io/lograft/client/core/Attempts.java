@@ -13,6 +13,7 @@ public final class Attempts<R> {
     private final long deadlineMs;
     private final Port<R> port;
     private int count;
+    private boolean mayBeDone;
     private long attemptStartMs;
 
     /** How long the failed attempts took, without the pauses. */
@@ -25,7 +26,7 @@ public final class Attempts<R> {
         void schedule(Runnable task, long delayMs);
 
         /** Is called once, with an answer or a failure. */
-        void ended(R answer, Failure failure, boolean wasRepeated);
+        void ended(R answer, Failure failure, boolean wasRepeated, boolean mayBeDone);
     }
 
     public Attempts(Route<R> route, RetryRule rule, long timeoutMs, Port<R> port) {
@@ -47,6 +48,15 @@ public final class Attempts<R> {
         return count;
     }
 
+    /** The last attempt may have taken effect, although it has failed. */
+    public void doubt() {
+        mayBeDone = true;
+    }
+
+    public boolean mayBeDone() {
+        return mayBeDone;
+    }
+
     public RetryRule rule() {
         return rule;
     }
@@ -65,7 +75,7 @@ public final class Attempts<R> {
     }
 
     public void succeed(R answer) {
-        port.ended(answer, null, count > 1);
+        port.ended(answer, null, count > 1, mayBeDone);
     }
 
     /** Makes another attempt after the usual pause, or ends the call with this failure. */
@@ -85,6 +95,6 @@ public final class Attempts<R> {
 
     /** Ends the call with this failure, whatever the rule says. */
     public void giveUp(Failure failure) {
-        port.ended(null, failure, count > 1);
+        port.ended(null, failure, count > 1, mayBeDone);
     }
 }

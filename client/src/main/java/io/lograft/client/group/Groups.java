@@ -6,6 +6,7 @@ import io.lograft.client.transport.Calls;
 import io.lograft.client.transport.OffsetLookup;
 import io.lograft.client.transport.Session;
 import io.lograft.client.transport.group.Coordinator;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.CommitOffsetsRequest;
@@ -318,7 +319,7 @@ public final class Groups {
 
     /**
      * Deletes a group with its offsets. Throws with GROUP_NOT_EMPTY while it has members, with UNKNOWN_GROUP where
-     * there is none; after a lost answer that, too, may mean that it is deleted.
+     * there is none.
      */
     public void delete(String groupId) {
         join(deleteAsync(groupId));
@@ -329,7 +330,8 @@ public final class Groups {
         Calls.Question<DeleteGroupsRequest, DeleteGroupsResponse> question = new Calls.Question<>(
                 GroupServiceGrpc.getDeleteGroupsMethod(),
                 DeleteGroupsRequest.newBuilder().addGroupIds(groupId).build(),
-                answer -> GroupReplies.refusal(answer.getResultsList()));
+                answer -> GroupReplies.refusal(answer.getResultsList()),
+                ErrorCode.UNKNOWN_GROUP);
         return Coordinator.ofGroup(session, groupId)
                 .askAsOperator(question, timeoutMs)
                 .thenApply(Groups::answer)
@@ -353,7 +355,10 @@ public final class Groups {
                                             .map(TopicPartition::partition)
                                             .toList())));
                     Calls.Question<DeleteOffsetsRequest, DeleteOffsetsResponse> question = new Calls.Question<>(
-                            GroupServiceGrpc.getDeleteOffsetsMethod(), request.build(), answer -> null);
+                            GroupServiceGrpc.getDeleteOffsetsMethod(),
+                            request.build(),
+                            answer -> null,
+                            ErrorCode.UNKNOWN_GROUP);
                     return Coordinator.ofGroup(session, groupId).askAsOperator(question, timeoutMs);
                 })
                 .thenApply(Groups::answer));

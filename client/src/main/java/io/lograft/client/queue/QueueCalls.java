@@ -19,6 +19,7 @@ import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.CommandQueueRequest;
 import io.lograft.proto.v1.CommandQueueResponse;
+import io.lograft.proto.v1.CreateQueueRequest;
 import io.lograft.proto.v1.PartitionSettled;
 import io.lograft.proto.v1.PartitionSettlements;
 import io.lograft.proto.v1.QueuePartitionId;
@@ -55,6 +56,16 @@ final class QueueCalls {
         return answer(Coordinator.ofGroup(session, queue)
                 .askAsOperator(question, timeoutMs)
                 .join());
+    }
+
+    /** Creates a queue that was missing a moment ago. False if another client was faster. */
+    boolean create(CreateQueueRequest request) {
+        var reply = Coordinator.ofGroup(session, request.getQueue())
+                .askAsOperator(
+                        new Calls.Question<>(QueueServiceGrpc.getCreateQueueMethod(), request, answer -> null),
+                        timeoutMs)
+                .join();
+        return !answer(reply).getExisted() || reply.mayBeDone();
     }
 
     /** The view once a broker has answered. */

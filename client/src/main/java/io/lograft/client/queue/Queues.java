@@ -117,15 +117,17 @@ public final class Queues {
                 .putAllDefaultSettings(queue.defaults())
                 .addAllTopics(queue.topics())
                 .build();
-        CreateQueueResponse checked =
-                create(request.toBuilder().setValidateOnly(true).build());
+        CreateQueueResponse checked = calls.coordinator(
+                queue.name(),
+                QueueServiceGrpc.getCreateQueueMethod(),
+                request.toBuilder().setValidateOnly(true).build());
         boolean existed = checked.getExisted();
         if (!existed) {
             checkExist(queue.topics());
             if (!checked.getPreparesDeadLetterTopic()) {
                 prepareDeadLetterTopic(queue.deadLetterTopic(), queue.topics());
             }
-            existed = create(request).getExisted();
+            existed = !calls.create(request);
         }
         DescribeQueueResponse created = find(queue.name());
         // A queue without topics is one whose creation broke off.
@@ -133,10 +135,6 @@ public final class Queues {
             start(queue.name(), created, queue.topics());
         }
         return !existed;
-    }
-
-    private CreateQueueResponse create(CreateQueueRequest request) {
-        return calls.coordinator(request.getQueue(), QueueServiceGrpc.getCreateQueueMethod(), request);
     }
 
     private void checkExist(Collection<String> topics) {
@@ -394,8 +392,11 @@ public final class Queues {
     public void delete(String queue) {
         calls.coordinator(
                 queue,
-                QueueServiceGrpc.getDeleteQueueMethod(),
-                DeleteQueueRequest.newBuilder().setQueue(queue).build());
+                new Calls.Question<>(
+                        QueueServiceGrpc.getDeleteQueueMethod(),
+                        DeleteQueueRequest.newBuilder().setQueue(queue).build(),
+                        answer -> null,
+                        ErrorCode.UNKNOWN_GROUP));
     }
 
     /** Settles a record by its {@link Delivery#receipt}. Throws with LEASE_LOST if the lease has ended. */

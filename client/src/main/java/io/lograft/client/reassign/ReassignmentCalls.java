@@ -94,7 +94,7 @@ public final class ReassignmentCalls {
         Calls.onReply(session.calls().anyBroker(question, timeoutMs), done, reply -> {
             LograftException failure = failure(reply, part.size());
             if (failure == null) {
-                outcomes.addAll(outcomes(part, reply.answer().getResultsList()));
+                outcomes.addAll(outcomes(part, reply));
                 askFrom(targets, options, outcomes, done);
             } else if (from == 0) {
                 done.completeExceptionally(failure);
@@ -118,13 +118,16 @@ public final class ReassignmentCalls {
                         ErrorCode.INTERNAL, "the broker answered " + answered + " of " + asked + " partitions");
     }
 
-    private static List<ReassignmentOutcome> outcomes(List<PartitionTarget> asked, List<ReassignmentResult> results) {
+    private static List<ReassignmentOutcome> outcomes(
+            List<PartitionTarget> asked, Calls.Reply<ReassignPartitionsResponse> reply) {
         List<ReassignmentOutcome> outcomes = new ArrayList<>(asked.size());
         for (int i = 0; i < asked.size(); i++) {
-            ReassignmentResult result = results.get(i);
+            ReassignmentResult result = reply.answer().getResults(i);
+            boolean isCancelledBefore = reply.mayBeDone()
+                    && ErrorCodes.fromProto(result.getFailure().getCode()) == ErrorCode.NO_REASSIGNMENT;
             outcomes.add(new ReassignmentOutcome(
                     partition(asked.get(i)),
-                    result.hasFailure()
+                    result.hasFailure() && !isCancelledBefore
                             ? Optional.of(new LograftException(
                                     ErrorCodes.fromProto(result.getFailure().getCode()),
                                     result.getFailure().getMessage()))

@@ -43,10 +43,11 @@ public final class Calls {
      * An answer or a failure.
      *
      * @param wasRepeated earlier attempts have failed, and any of them may have taken effect
+     * @param mayBeDone an attempt has reached a broker, and its outcome is not known
      */
-    public record Reply<R>(R answer, Failure failure, boolean wasRepeated) {
+    public record Reply<R>(R answer, Failure failure, boolean wasRepeated, boolean mayBeDone) {
         public Reply(R answer, Failure failure) {
-            this(answer, failure, false);
+            this(answer, failure, false, false);
         }
 
         /** Nothing but a failure. */
@@ -56,7 +57,7 @@ public final class Calls {
 
         /** The same outcome, with the answer in other words. */
         public <T> Reply<T> map(Function<R, T> decode) {
-            return new Reply<>(failure == null ? decode.apply(answer) : null, failure, wasRepeated);
+            return new Reply<>(failure == null ? decode.apply(answer) : null, failure, wasRepeated, mayBeDone);
         }
     }
 
@@ -65,7 +66,7 @@ public final class Calls {
      *
      * @param refusal finds the failure in an answer, null for a good one; a passing one is tried again
      * @param whereDone the refusal of a change that was made before. After an attempt whose outcome is not known it
-     *     says that this one has done it, and counts as a good answer; null for none
+     *     says that this one has done it, and counts as a good answer, which may then be null; null for none
      */
     public record Question<Q, R>(
             MethodDescriptor<Q, R> method, Q request, Function<R, Failure> refusal, ErrorCode whereDone) {
@@ -78,13 +79,25 @@ public final class Calls {
         public Failure failureOf(Reply<R> reply) {
             return reply.failure() != null ? reply.failure() : refusal.apply(reply.answer());
         }
+
+        /** The same, but null for the refusal that an earlier one of these attempts explains. */
+        public Failure failureOf(Reply<R> reply, Attempts<R> attempts) {
+            Failure failure = failureOf(reply);
+            if (failure == null || (attempts.mayBeDone() && failure.code() == whereDone)) {
+                return null;
+            }
+            if (reply.failure() == null ? leavesDoubt(failure.code()) : reply.mayBeDone()) {
+                attempts.doubt();
+            }
+            return failure;
+        }
     }
 
     /** Makes attempts along the route until one succeeds, the rule allows no other, or the time is over. */
     public <R> CompletableFuture<Reply<R>> drive(Route<R> route, RetryRule rule, long timeoutMs) {
         CompletableFuture<Reply<R>> done = new CompletableFuture<>();
         drive(route, rule, timeoutMs, done::complete);
-        return loop.orAtEnd(done, new Reply<>(null, ClientLoop.CLOSED, true));
+        return loop.orAtEnd(done, new Reply<>(null, ClientLoop.CLOSED, true, true));
     }
 
     private <R> void drive(Route<R> route, RetryRule rule, long timeoutMs, Consumer<Reply<R>> done) {
@@ -100,8 +113,8 @@ public final class Calls {
             }
 
             @Override
-            public void ended(R answer, Failure failure, boolean wasRepeated) {
-                done.accept(new Reply<>(answer, failure, wasRepeated));
+            public void ended(R answer, Failure failure, boolean wasRepeated, boolean mayBeDone) {
+                done.accept(new Reply<>(answer, failure, wasRepeated, mayBeDone));
             }
         });
         loop.execute(attempts::next);
@@ -157,10 +170,20 @@ public final class Calls {
         });
     }
 
+    /** A coordinator that is deposed refuses also what it has appended. */
+    private static boolean leavesDoubt(ErrorCode code) {
+        return code == ErrorCode.REQUEST_TIMED_OUT
+                || code == ErrorCode.OUTCOME_UNKNOWN
+                || code == ErrorCode.NOT_COORDINATOR;
+    }
+
     /** One call on a channel. On the client loop. */
     public static <Q, R> void unary(
             Channel channel, MethodDescriptor<Q, R> method, Q request, long timeoutMs, Consumer<Reply<R>> done) {
-        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS);
+        CallProgress progress = new CallProgress();
+        CallOptions options = CallOptions.DEFAULT
+                .withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS)
+                .withStreamTracerFactory(progress);
         ClientCalls.asyncUnaryCall(channel.newCall(method, options), request, new StreamObserver<R>() {
             private R answer;
 
@@ -171,7 +194,9 @@ public final class Calls {
 
             @Override
             public void onError(Throwable t) {
-                done.accept(Reply.failed(failure(t)));
+                Failure failure = failure(t);
+                boolean mayBeDone = progress.isSent() && (!progress.isAnswered() || leavesDoubt(failure.code()));
+                done.accept(new Reply<>(null, failure, false, mayBeDone));
             }
 
             @Override

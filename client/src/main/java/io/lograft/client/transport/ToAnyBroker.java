@@ -34,7 +34,7 @@ final class ToAnyBroker {
     private final class Tour<Q, R> implements Route<R> {
         private final Calls.Question<Q, R> question;
         private final long startMs = ClientLoop.nowMs();
-        private boolean mayBeDone;
+
         private Failure lastCause;
 
         /** The answer of a starting broker, which counts only if no other broker has one. */
@@ -55,12 +55,12 @@ final class ToAnyBroker {
                     question.request(),
                     attempts.timeoutMs(),
                     reply -> {
-                        Failure failure = question.failureOf(reply);
+                        Failure failure = question.failureOf(reply, attempts);
                         boolean isProvisional = failure == null && isWithoutMetadata(reply.answer());
                         provisional = isProvisional ? reply.answer() : provisional;
                         if (provisional != null && (isProvisional || failure != null)) {
                             askNextOrSettle(attempts, candidates.size());
-                        } else if (failure != null && !(mayBeDone && failure.code() == question.whereDone())) {
+                        } else if (failure != null) {
                             onFailure(attempts, address, failure, candidates.size());
                         } else {
                             lastGood = address;
@@ -78,27 +78,35 @@ final class ToAnyBroker {
         }
 
         private void onFailure(Attempts<R> attempts, ServerAddress address, Failure failure, int candidateCount) {
-            mayBeDone |= failure.code() == ErrorCode.REQUEST_TIMED_OUT || failure.code() == ErrorCode.OUTCOME_UNKNOWN;
+
             lastCause = failure.after(lastCause);
             int count = attempts.count();
             long pauseMs = count % candidateCount != 0 ? 0 : Backoff.REQUESTS.delayMs(count / candidateCount + 2);
             boolean isUnreachable = lastGood == null && failure.code() == ErrorCode.UNAVAILABLE;
             if (!attempts.rule().repeatsAfter(failure)) {
-                attempts.giveUp(failure);
+                attempts.giveUp(
+                        count > 1
+                                ? new Failure(failure.code(), failure.message() + doubt(attempts, failure))
+                                : failure);
             } else if (isUnreachable && ClientLoop.nowMs() + pauseMs >= startMs + connectTimeoutMs) {
                 // If no broker has ever answered there is probably no cluster, which is to be told soon.
-                attempts.giveUp(ofAll(address, failure));
+                attempts.giveUp(ofAll(attempts, address, failure));
             } else {
-                attempts.fail(ofAll(address, failure), pauseMs);
+                attempts.fail(ofAll(attempts, address, failure), pauseMs);
             }
         }
 
         /** The code stays that of a time-out, as a change that timed out may have been made. */
-        private Failure ofAll(ServerAddress address, Failure failure) {
+        private Failure ofAll(Attempts<R> attempts, ServerAddress address, Failure failure) {
             String last = "no broker could answer; the last one asked, " + address + ": " + failure.message();
             String before = lastCause.code() == failure.code() ? "" : "; before that: " + lastCause;
-            String doubt = mayBeDone ? "; if this was a change, it may have been made" : "";
-            return new Failure(failure.code(), last + before + doubt);
+            return new Failure(failure.code(), last + before + doubt(attempts, failure));
+        }
+
+        private String doubt(Attempts<R> attempts, Failure last) {
+            return attempts.mayBeDone() || last.code() == ErrorCode.REQUEST_TIMED_OUT
+                    ? "; if this was a change, it may have been made"
+                    : "";
         }
     }
 }

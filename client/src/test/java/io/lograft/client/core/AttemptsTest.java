@@ -45,7 +45,7 @@ class AttemptsTest {
                     }
 
                     @Override
-                    public void ended(String answer, Failure failure, boolean wasRepeated) {
+                    public void ended(String answer, Failure failure, boolean wasRepeated, boolean mayBeDone) {
                         outcomes.add(
                                 (failure == null ? answer : failure.code()) + (wasRepeated ? " after repeats" : ""));
                     }

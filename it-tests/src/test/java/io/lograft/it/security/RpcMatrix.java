@@ -129,6 +129,8 @@ abstract class RpcMatrix {
             ImportSchemas | alter cluster
             ReadSchemaLog AwaitSchemaTurn AppendSchemaLog | brokers
             RestoreTopic | alter cluster
+            FindDeletedTopic | describe cluster
+            PurgeTopic | alter cluster, delete absent | name: "absent"
             RestoreCluster | alter cluster, alter-configs cluster
             AlterAccess | alter cluster | remove { blocked_user: "nobody" }
             AlterAccess | alter-configs cluster | remove { quota { user: "nobody" kind: "producer_byte_rate" value: 1 } }

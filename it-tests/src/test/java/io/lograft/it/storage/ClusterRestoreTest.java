@@ -120,7 +120,7 @@ class ClusterRestoreTest {
         operator.runs("topic delete before");
         operator.runs("topic delete orders");
 
-        assertThat(operator.runs("topic restore before --as orders")).containsPattern("orders +2 +0 +3 ");
+        assertThat(operator.runs("topic restore before --as orders")).contains("all records are back");
         operator.runs("topic restore prices");
     }
 

@@ -137,7 +137,8 @@ record NodeRestores(
             loop.scheduleEvery(
                     LOOK_MS, () -> cluster.continueIfAbandoned(parts.config().brokerId()));
         }
-        return new RestoreServiceApi(new TopicRestore(context), cluster, new AccessChanges(parts.session()::submit));
+        return new RestoreServiceApi(
+                new TopicRestore(context), cluster, new AccessChanges(parts.session()::submit), parts.topicCommands());
     }
 
     private void restore(SchemasBackup saved, int jumpCount) {

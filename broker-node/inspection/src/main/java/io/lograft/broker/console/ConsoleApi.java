@@ -48,6 +48,7 @@ final class ConsoleApi {
         change("grow-topic", visit -> new TopicActions(visit).grow());
         change("delete-topic", visit -> new TopicActions(visit).delete());
         change("restore-topic", TopicActions.Restored.class, visit -> new TopicActions(visit).restore());
+        change("purge-topic", visit -> new TopicActions(visit).purge());
         change("produce", TopicActions.Produced.class, visit -> new TopicActions(visit).produce());
 
         GroupSamples samples = new GroupSamples();

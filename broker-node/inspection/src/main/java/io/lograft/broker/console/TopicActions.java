@@ -72,6 +72,11 @@ record TopicActions(Visit visit) {
                 .toList());
     }
 
+    void purge() {
+        Query query = visit.query();
+        visit.admin().restores().purgeTopic(query.required("topic"), Optional.of(TopicId.parse(query.required("id"))));
+    }
+
     Produced produce() {
         ProducerRecord record = record(visit.query());
         ProducerOptions options = ProducerOptions.builder()

@@ -66,7 +66,8 @@ final class TopicPages {
             double producedBytesRate,
             double fetchedBytesRate) {}
 
-    record Restorable(String name, TopicId id, int partitionCount, Optional<Long> deletedMs) {}
+    record Restorable(
+            String name, TopicId id, int partitionCount, Optional<Long> deletedMs, Optional<String> purgeDenial) {}
 
     record TopicPage(
             @Json.Flat Paged<PartitionRow> page,
@@ -132,7 +133,11 @@ final class TopicPages {
                         deleted.topic().name(),
                         deleted.topic().id(),
                         deleted.partitionCount(),
-                        Absent.ifZero(deleted.deletedMs())))
+                        Absent.ifZero(deleted.deletedMs()),
+                        visit.denial(Operation.ALTER, Resource.CLUSTER)
+                                .or(() -> visit.denial(
+                                        Operation.DELETE,
+                                        Resource.topic(deleted.topic().name())))))
                 .toList();
     }
 

@@ -62,7 +62,8 @@ public final class StorageJson {
             int partitionCount,
             long remoteBytes,
             Instant deletedMs,
-            Optional<Instant> restorableUntilMs) {}
+            Optional<Instant> restorableUntilMs,
+            List<Integer> brokersWithLogs) {}
 
     public record CheckedStores(boolean passed, List<CheckedStore> brokers, List<Integer> downBrokers) {}
 
@@ -146,7 +147,8 @@ public final class StorageJson {
                         topic.partitionCount(),
                         topic.remoteBytes(),
                         topic.deleted(),
-                        topic.restorableUntil()))
+                        topic.restorableUntil(),
+                        topic.brokersWithLogs()))
                 .toList();
     }
 

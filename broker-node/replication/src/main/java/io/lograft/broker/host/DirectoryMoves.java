@@ -114,6 +114,9 @@ public final class DirectoryMoves implements AutoCloseable {
     }
 
     private CommandReply begin(Move move) {
+        if (isRepeated(move)) {
+            return CommandReply.OK;
+        }
         if (move.from().equals(move.to())) {
             return CommandReply.refused(
                     ErrorCode.INVALID_REQUEST,
@@ -135,6 +138,20 @@ public final class DirectoryMoves implements AutoCloseable {
             runFirst();
         }
         return CommandReply.OK;
+    }
+
+    /** A client that has missed the answer asks again while its move runs, or after it. */
+    private boolean isRepeated(Move move) {
+        Move running = current.get(move.id());
+        if (running != null) {
+            return running.to().equals(move.to());
+        }
+        return move.from().equals(move.to())
+                && over.reversed().stream()
+                        .map(CopyProgress::now)
+                        .filter(done -> done.partition().equals(move.name()))
+                        .limit(1)
+                        .anyMatch(last -> last.to().equals(move.to().storage().toString()));
     }
 
     private void runFirst() {

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Refuses to delete a topic if any broker has {@code delete.topic.enable=false}. In Kafka the controller's value
+ * Refuses to delete or purge a topic if any broker has {@code delete.topic.enable=false}. In Kafka the controller's value
  * counts, and here any voter may be the controller. Safe for use by several threads.
  *
  * @param isEnabledHere this broker's own value, which the metadata cannot hold before version 5
@@ -24,7 +24,9 @@ public record DeletionGuard(
     @Override
     public CompletableFuture<CommandReply> submit(MetadataCommand command) {
         Optional<BrokerId> forbidding =
-                command instanceof MetadataCommand.DeleteTopic ? forbidding() : Optional.empty();
+                command instanceof MetadataCommand.DeleteTopic || command instanceof MetadataCommand.AdvanceDeletedTopic
+                        ? forbidding()
+                        : Optional.empty();
         return forbidding
                 .map(broker -> CompletableFuture.completedFuture(CommandReply.refused(
                         ErrorCode.TOPIC_DELETION_DISABLED,

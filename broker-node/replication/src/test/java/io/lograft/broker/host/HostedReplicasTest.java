@@ -610,6 +610,20 @@ final class HostedReplicasTest {
         assertThat(files.list("")).contains("before-0").doesNotContain("orders-0");
     }
 
+    @Test
+    void aMoveThatIsAskedForAgainWhileItRunsIsNotRefused() {
+        createInMetadata(OLD);
+        try (DirectoryMoves moves = new DirectoryMoves(
+                broker, broker.metadataLoop, broker.hosts, broker.replicas, copying -> {}, Long.MAX_VALUE)) {
+            moves.move(OLD.name(), broker.second.id.toString());
+            var repeated = moves.move(OLD.name(), broker.second.id.toString());
+            broker.pass(0);
+
+            assertThat(repeated.resultNow().isOk()).isTrue();
+            assertThat(moves.list()).hasSize(1);
+        }
+    }
+
     // ---- another name
 
     private static ReplicaSpec sealed(ReplicaSpec replica) {

@@ -78,6 +78,9 @@ public final class Coordinator {
             if (reply.failure() == null) {
                 attempts.succeed(reply.answer());
             } else {
+                if (reply.mayBeDone()) {
+                    attempts.doubt();
+                }
                 attempts.fail(reply.failure());
             }
         });
@@ -169,7 +172,7 @@ public final class Coordinator {
                     question.request(),
                     attempts.timeoutMs(),
                     reply -> {
-                        Failure failure = question.failureOf(reply);
+                        Failure failure = question.failureOf(reply, attempts);
                         if (failure == null) {
                             attempts.succeed(reply.answer());
                         } else {

@@ -304,6 +304,14 @@ final class RpcRules {
                     }
                 })
                 .changesMetadata();
+        users(RestoreServiceGrpc.getFindDeletedTopicMethod()).onCluster(DESCRIBE);
+        // The right to delete a topic must not be enough to make that final.
+        users(RestoreServiceGrpc.getPurgeTopicMethod())
+                .checks((call, request) -> {
+                    call.demand(ALTER, Resource.CLUSTER, request);
+                    call.demand(DELETE, Resource.topic(request.getName()), request);
+                })
+                .changesMetadata();
         users(RestoreServiceGrpc.getRestoreClusterMethod())
                 .checks((call, request) -> {
                     // A wrong URL may have credentials in it, which must not reach the audit log.

@@ -1,5 +1,6 @@
 package io.lograft.broker.api.restore;
 
+import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
 import io.lograft.access.AccessEntry;
 import io.lograft.access.BlockedUser;
@@ -9,6 +10,7 @@ import io.lograft.broker.remote.restore.ClusterRestore;
 import io.lograft.broker.remote.restore.RestoreException;
 import io.lograft.broker.remote.restore.TopicRestore;
 import io.lograft.broker.service.AccessChanges;
+import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.broker.transport.Callers;
 import io.lograft.broker.transport.Responder;
 import io.lograft.metadata.command.CommandReply;
@@ -16,6 +18,10 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.TopicId;
+import io.lograft.proto.v1.FindDeletedTopicRequest;
+import io.lograft.proto.v1.FindDeletedTopicResponse;
+import io.lograft.proto.v1.PurgeTopicRequest;
+import io.lograft.proto.v1.PurgeTopicResponse;
 import io.lograft.proto.v1.RestoreClusterRequest;
 import io.lograft.proto.v1.RestoreClusterResponse;
 import io.lograft.proto.v1.RestoreServiceGrpc;
@@ -26,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Serves the calls that restore topics and clusters. Safe for use by several threads. */
@@ -36,23 +43,48 @@ public final class RestoreServiceApi extends RestoreServiceGrpc.RestoreServiceIm
     private final TopicRestore topics;
     private final ClusterRestore cluster;
     private final AccessChanges access;
+    private final CommandSubmitter deletions;
     private final Semaphore places = new Semaphore(CALLS_MAX);
 
-    public RestoreServiceApi(TopicRestore topics, ClusterRestore cluster, AccessChanges access) {
+    public RestoreServiceApi(
+            TopicRestore topics, ClusterRestore cluster, AccessChanges access, CommandSubmitter deletions) {
         this.topics = topics;
         this.cluster = cluster;
         this.access = access;
+        this.deletions = deletions;
     }
 
     @Override
     public void restoreTopic(RestoreTopicRequest request, StreamObserver<RestoreTopicResponse> client) {
-        int idBytes = request.getTopicId().size();
-        if (idBytes != 0 && idBytes != TopicId.SIZE_BYTES) {
-            Responder.refuse(client, ErrorCode.INVALID_REQUEST, "a topic id has 16 bytes, not " + idBytes);
+        serveById(client, request.getTopicId(), id -> topics.restore(request.getName(), id, request.getNewName()));
+    }
+
+    @Override
+    public void findDeletedTopic(FindDeletedTopicRequest request, StreamObserver<FindDeletedTopicResponse> client) {
+        serve(
+                client,
+                () -> topics.find(request.getName())
+                        .thenApply(id -> FindDeletedTopicResponse.newBuilder()
+                                .setTopicId(WireBytes.topicId(id))
+                                .build()));
+    }
+
+    @Override
+    public void purgeTopic(PurgeTopicRequest request, StreamObserver<PurgeTopicResponse> client) {
+        serveById(
+                client,
+                request.getTopicId(),
+                id -> topics.purge(request.getName(), id, deletions)
+                        .thenApply(done -> PurgeTopicResponse.getDefaultInstance()));
+    }
+
+    private <R> void serveById(
+            StreamObserver<R> client, ByteString id, Function<Optional<TopicId>, CompletableFuture<R>> work) {
+        if (!id.isEmpty() && id.size() != TopicId.SIZE_BYTES) {
+            Responder.refuse(client, ErrorCode.INVALID_REQUEST, "a topic id has 16 bytes, not " + id.size());
             return;
         }
-        Optional<TopicId> id = idBytes == 0 ? Optional.empty() : Optional.of(WireBytes.topicId(request.getTopicId()));
-        serve(client, () -> topics.restore(request.getName(), id, request.getNewName()));
+        serve(client, () -> work.apply(id.isEmpty() ? Optional.empty() : Optional.of(WireBytes.topicId(id))));
     }
 
     @Override

@@ -135,6 +135,12 @@ public record StorageFacts(
                         .mapToLong(pointer -> pointer.extent().sizeBytes())
                         .sum())
                 .setDeletedMs(deletedMs);
+        image.hostedTopic(deleted.topic().id()).stream()
+                .flatMap(kept -> kept.partitions().stream())
+                .flatMap(partition -> partition.replicaIds().stream())
+                .distinct()
+                .sorted()
+                .forEach(broker -> topic.addBrokersWithLogs(broker.value()));
         if (!deleted.isPurging()) {
             topic.setRestorableUntilMs(deletedMs + Math.min(deleteDelayMs, Long.MAX_VALUE - deletedMs));
         }

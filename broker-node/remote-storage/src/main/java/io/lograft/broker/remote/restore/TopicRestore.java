@@ -1,7 +1,9 @@
 package io.lograft.broker.remote.restore;
 
 import io.lograft.broker.remote.legacy.LostOutput;
+import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommand.AdvanceDeletedTopic;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.RestoreStep;
@@ -21,7 +23,7 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 
 /**
- * Restores deleted topics. That is one step in the quorum, which keeps their settings and pointers, while the
+ * Restores and purges deleted topics. Each is a step in the quorum, which keeps their settings and pointers, while the
  * coordinators keep their offsets. Safe for use by several threads.
  */
 public record TopicRestore(RestoreContext context) {
@@ -50,6 +52,23 @@ public record TopicRestore(RestoreContext context) {
                             : context.clock().wallMs());
             return context.accepted(context.quorum().apply(new MetadataCommand.RestoreFromStorage(step)))
                     .thenCompose(done -> report(chosen, name, before));
+        });
+    }
+
+    /** The one deleted topic of this name. */
+    public CompletableFuture<TopicId> find(String name) {
+        return context.currentImage().thenApply(image -> choose(image, name, Optional.empty()));
+    }
+
+    /** Ends a deleted topic's delay. {@code guarded} leads to the quorum, unless deletions are turned off. */
+    public CompletableFuture<Void> purge(String name, Optional<TopicId> id, CommandSubmitter guarded) {
+        return context.currentImage().thenCompose(image -> {
+            TopicId chosen = choose(image, name, id);
+            // The quorum purges only a topic that has a date.
+            var date = new AdvanceDeletedTopic(
+                    chosen, AdvanceDeletedTopic.Step.DATED, context.clock().wallMs());
+            var purge = new AdvanceDeletedTopic(chosen, AdvanceDeletedTopic.Step.PURGING, 0);
+            return context.accepted(guarded.submit(date)).thenCompose(dated -> context.accepted(guarded.submit(purge)));
         });
     }
 

@@ -6,12 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.remote.TieredBroker;
+import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.broker.service.DeletionGuard;
+import io.lograft.metadata.codec.RecordCodec;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.RestoreTopicResponse;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -64,6 +69,8 @@ final class SealedTopicTest {
 
         assertThat(broker.image().hostedTopics()).isEmpty();
         assertThat(broker.manifest().topic().name()).isEqualTo("orders");
+        MetadataRecord marker = broker.image().remote().deletedTopics().get(ORDERS.topic());
+        assertThat(RecordCodec.fromBytes(RecordCodec.toBytes(marker))).isEqualTo(marker);
         broker.dropDisk();
         assertAllComesBackAs("orders");
     }
@@ -122,5 +129,19 @@ final class SealedTopicTest {
         broker.sealTopic();
 
         assertThat(broker.submit(late).error()).isEqualTo(ErrorCode.FENCED_LEADER_EPOCH);
+    }
+
+    @Test
+    void aPurgeFreesTheDisksWithoutTheStoreUnlessDeletionsAreTurnedOff() {
+        deleteWhileTheStoreIsDown();
+        CommandSubmitter quorum = command -> CompletableFuture.completedFuture(broker.submit(command));
+        CommandSubmitter forbidding = new DeletionGuard(quorum, broker::image, new BrokerId(1), false);
+        assertThatThrownBy(() -> RestoreRig.outcome(broker, restore.purge("orders", Optional.empty(), forbidding)))
+                .hasMessageContaining("delete.topic.enable=false");
+
+        RestoreRig.outcome(broker, restore.purge("orders", Optional.empty(), quorum));
+
+        assertThat(broker.image().hostedTopics()).isEmpty();
+        assertThatThrownBy(() -> restoreAs("")).hasMessageContaining("it was purged");
     }
 }

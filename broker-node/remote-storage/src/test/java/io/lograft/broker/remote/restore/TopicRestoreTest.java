@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.remote.TieredBroker;
+import io.lograft.broker.remote.store.StoreCalls;
+import io.lograft.broker.remote.store.ThreadedStoreCalls;
 import io.lograft.broker.service.offset.OffsetQuestion.Position;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.TopicDefaults;
@@ -149,5 +151,23 @@ final class TopicRestoreTest {
 
         assertThat(broker.store.objects).isEmpty();
         assertThat(broker.image().topic(OTHER)).isPresent();
+    }
+
+    @Test
+    void aStoreThatHangsDoesNotHoldUpTheReport() {
+        RestoreContext real = restore.context();
+        StoreCalls hanging = new ThreadedStoreCalls(broker.store, broker.stalled::add, new ThreadedStoreCalls.Counts());
+        RestoreContext context = new RestoreContext(
+                real.image(),
+                real.quorum(),
+                BucketReader.patient(hanging, RestoreContext.pauses(real.loop(), real.work())),
+                real.loop(),
+                real.work(),
+                real.random());
+        var report = new TopicRestore(context).restore("orders", Optional.empty(), "");
+        broker.pass(4_000);
+
+        assertThat(report.resultNow().getNotesList()).anyMatch(note -> note.contains("does not answer"));
+        assertThat(report.resultNow().getIsComplete()).isFalse();
     }
 }
