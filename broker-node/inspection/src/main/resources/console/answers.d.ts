@@ -76,6 +76,7 @@ interface Answers {
   "topics": TopicList;
   "transactions": TransactionList;
   "unblock-user": Done;
+  "undrain-broker": Done;
   "users": UserList;
 }
 
@@ -277,6 +278,7 @@ type GroupProgress = TopicPartition & {
   committed: number | null;
   logEnd: number | null;
   lag: number | null;
+  totalLag: number | null;
   lagSeconds: number | null;
   memberId: string | null;
   hasFinding: boolean;

@@ -49,13 +49,21 @@ export function brokerActions({ brokerId, state, voter, controller, fate, denial
       {
         label: "Drain",
         title: `Drain broker ${id}`,
-        warning: "The broker hands over its partitions and leaves their in-sync sets. Only its restart undoes this.",
+        warning: "The broker hands over its partitions and leaves their in-sync sets.",
         run: async () => {
           const { isComplete, leadershipsLeft } = await ask("drain-broker", { id }, "POST");
           return isComplete
             ? `Broker ${id} is drained.`
             : `Broker ${id} is draining, and still leads ${amount(leadershipsLeft, "partition")}.`;
         },
+      },
+    ],
+    [
+      state === "draining" && !fate?.retiring,
+      {
+        label: "End drain",
+        title: `End the drain of broker ${id}`,
+        run: change("undrain-broker", "takes part again"),
       },
     ],
     [

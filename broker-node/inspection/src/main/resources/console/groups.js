@@ -78,7 +78,8 @@ function partitions(rows) {
         }),
       "#Committed": (one) => count(one.committed),
       "#End": (one) => count(one.logEnd),
-      "#Lag": (one) => count(one.lag),
+      "#Lag": (one) =>
+        one.totalLag === one.lag ? count(one.lag) : `${count(one.lag)} (${count(one.totalLag)} with open transactions)`,
       "#Behind by": (one) => behind(one.lagSeconds),
       Member: (one) => el("code", {}, one.memberId ?? "–"),
     },

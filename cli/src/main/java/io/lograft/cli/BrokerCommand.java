@@ -29,6 +29,7 @@ import picocli.CommandLine.Parameters;
             BrokerCommand.ListBrokers.class,
             BrokerConfigCommand.class,
             BrokerDrainCommand.class,
+            BrokerDrainCommand.Undrain.class,
             MaintenanceCommand.class,
             DecommissionCommand.class,
             ReplaceCommand.class,

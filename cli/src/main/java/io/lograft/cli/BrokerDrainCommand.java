@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
         name = "drain",
         description = {
             "Move leadership away from a running broker, and keep it out of ISRs.",
-            "The broker continues to serve and replicate. Only a restart ends the" + " drain."
+            "The broker continues to serve and replicate. To end the drain, run broker undrain or restart it."
         },
         footer = {"", "Example:", "  lograft broker drain 2"})
 final class BrokerDrainCommand extends ClusterVerb {
@@ -71,8 +71,7 @@ final class BrokerDrainCommand extends ClusterVerb {
             out.println("broker " + brokerId + " is drained: " + Amount.of(changed, "partition")
                     + (changed == 1 ? " continues" : " continue")
                     + " without it, it leads nothing and is in no ISR");
-            out.println("it stays drained until you restart it: broker stop, then broker start (or local restart "
-                    + brokerId + ")");
+            out.println("it stays drained until you restart it, or run: lograft broker undrain " + brokerId);
         });
     }
 
@@ -96,5 +95,22 @@ final class BrokerDrainCommand extends ClusterVerb {
 
     private static int left(BrokerDrain drain) {
         return Math.max(drain.leadershipsLeft(), drain.inSyncLeft());
+    }
+
+    /** {@code broker undrain}. */
+    @Command(
+            name = "undrain",
+            description = "Let a drained broker join ISRs and lead partitions again.",
+            footer = {"", "Example:", "  lograft broker undrain 2"})
+    static final class Undrain extends ClusterVerb {
+        @Parameters(paramLabel = "ID", description = "Id of the broker.")
+        private int brokerId;
+
+        @Override
+        protected Result run(CliContext context, Lograft cluster) {
+            cluster.admin().undrainBroker(brokerId);
+            record Undrained(int brokerId, boolean drained) {}
+            return Result.of(new Undrained(brokerId, false), "broker " + brokerId + " takes part again");
+        }
     }
 }

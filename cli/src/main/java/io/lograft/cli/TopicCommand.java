@@ -6,6 +6,7 @@ import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.NewTopic;
 import io.lograft.client.TopicListing;
+import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.SettingUnit;
@@ -152,6 +153,10 @@ final class TopicCommand extends NounCommand {
                 throw new CliFailure(CliFailure.USAGE, "nothing to change: give -c KEY=VALUE or --remove KEY");
             }
             TopicListing topic = cluster.admin().alterTopic(name, configs, removed);
+            removed.stream()
+                    .filter(key -> !SettingTable.ofTopics().containsKey(key))
+                    .forEach(key ->
+                            context.err().println("note: topics have no setting " + TerminalText.escapeLine(key)));
             noteSeconds(context, configs);
             return Result.of(TopicJson.Listed.of(topic), "changed topic " + topic.name());
         }

@@ -143,6 +143,7 @@ class EveryCommandTest {
                         "removed: quota producer_byte_rate of user jörg"),
                 new Row(Cluster.TOPICS, "security quota list", "20000000"),
                 new Row(Cluster.TOPICS, "broker drain 2", "broker 2 is drained"),
+                new Row(Cluster.TOPICS, "broker undrain 2", "broker 2 takes part again"),
                 new Row(Cluster.TOPICS, "broker forget 7", "broker 7 was removed from the cluster\n"),
                 new Row(Cluster.TOPICS, "broker log-dirs", "/data"),
                 new Row(Cluster.TOPICS, "broker fence-status", "it fell silent"),

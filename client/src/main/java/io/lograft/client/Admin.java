@@ -277,7 +277,7 @@ public final class Admin implements QueueTopics {
     }
 
     /**
-     * Moves leadership away from a running broker, and keeps it out of in-sync sets until it restarts. Refused with
+     * Moves leadership away from a running broker, and keeps it out of in-sync sets. Refused with
      * UNSAFE_CHANGE where some partition could not commit without it. May be called again, to see the progress.
      */
     public BrokerDrain drainBroker(int brokerId) {
@@ -287,6 +287,16 @@ public final class Admin implements QueueTopics {
     /** The same without waiting. */
     public CompletableFuture<BrokerDrain> drainBrokerAsync(int brokerId) {
         return brokers.drainBroker(brokerId);
+    }
+
+    /** Ends the drain of a running broker, as its restart would. */
+    public void undrainBroker(int brokerId) {
+        join(undrainBrokerAsync(brokerId));
+    }
+
+    /** The same without waiting. */
+    public CompletableFuture<Void> undrainBrokerAsync(int brokerId) {
+        return brokers.undrainBroker(brokerId);
     }
 
     /**

@@ -15,6 +15,7 @@ import io.lograft.proto.v1.ForgetBrokerRequest;
 import io.lograft.proto.v1.ForgetBrokerResponse;
 import io.lograft.proto.v1.LogDirectoryServiceGrpc;
 import io.lograft.proto.v1.MetadataServiceGrpc;
+import io.lograft.proto.v1.UndrainBrokerRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -46,6 +47,12 @@ final class BrokerCalls {
                 DrainBrokerRequest.newBuilder().setBrokerId(brokerId).build();
         return calls.call(
                 always(AdminServiceGrpc.getDrainBrokerMethod(), request), reply -> AdminReplies.drain(brokerId, reply));
+    }
+
+    CompletableFuture<Void> undrainBroker(int brokerId) {
+        UndrainBrokerRequest request =
+                UndrainBrokerRequest.newBuilder().setBrokerId(brokerId).build();
+        return calls.call(always(AdminServiceGrpc.getUndrainBrokerMethod(), request), reply -> null);
     }
 
     CompletableFuture<Void> forgetBroker(int brokerId) {

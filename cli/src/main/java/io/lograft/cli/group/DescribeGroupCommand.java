@@ -77,6 +77,11 @@ final class DescribeGroupCommand extends ClusterVerb {
                         time(partition.ownedSince())));
         out.print(partitions);
         out.println("lag of all: " + number(lag(group)));
+        group.partitions().stream()
+                .filter(partition ->
+                        partition.totalLag().orElse(0) > partition.lag().orElse(0))
+                .forEach(partition -> out.println("lag of " + partition.topicPartition()
+                        + " with the records behind an open transaction: " + number(partition.totalLag())));
     }
 
     /** The lag of all partitions together; empty where one of them is not known. */

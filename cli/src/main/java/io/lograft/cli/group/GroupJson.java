@@ -74,7 +74,9 @@ public final class GroupJson {
             OptionalLong lag,
             Optional<Double> lagSeconds,
             Optional<String> memberId,
-            Optional<Instant> ownedSinceMs) {
+            Optional<Instant> ownedSinceMs,
+            OptionalLong highWatermark,
+            OptionalLong totalLag) {
         static Position of(GroupDescription.Partition partition) {
             return new Position(
                     partition.topicPartition(),
@@ -83,7 +85,9 @@ public final class GroupJson {
                     partition.lag(),
                     partition.lagTime().map(age -> age.toMillis() / 1000.0),
                     partition.memberId(),
-                    partition.ownedSince());
+                    partition.ownedSince(),
+                    partition.highWatermark(),
+                    partition.totalLag());
         }
     }
 

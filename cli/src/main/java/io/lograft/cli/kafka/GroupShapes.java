@@ -53,8 +53,8 @@ final class GroupShapes {
                 position.partition().topic(),
                 Integer.toString(position.partition().partition()),
                 cell(position.committed()),
-                cell(position.logEnd()),
-                cell(position.lag()),
+                cell(position.highWatermark()),
+                cell(position.totalLag()),
                 cell(position.memberId()),
                 cell(owner.map(GroupShapes::host)),
                 cell(owner.map(GroupJson.Member::clientId))

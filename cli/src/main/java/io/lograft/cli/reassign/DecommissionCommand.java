@@ -48,7 +48,7 @@ public final class DecommissionCommand extends EvacuationVerb {
             return Result.of(
                     new Cancelled(brokerId, true),
                     "broker " + brokerId + " stays in the cluster"
-                            + (isDraining ? "; restart it to end its drain" : ""));
+                            + (isDraining ? "; to end its drain: lograft broker undrain " + brokerId : ""));
         }
         String task = "decommission broker " + brokerId;
         if (described.metadataVersion() >= MetadataVersion.STORED_PROCEDURES) {

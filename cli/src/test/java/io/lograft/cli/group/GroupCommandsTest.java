@@ -84,8 +84,9 @@ class GroupCommandsTest {
                 .isZero();
         assertThat(out)
                 .contains("\"members\":[{\"memberId\":\"m1\",\"instanceId\":null,\"clientId\":\"client-m1\"")
-                .contains("{\"topic\":\"orders\",\"partition\":0,\"committed\":4,\"logEnd\":10,\"lag\":6,"
-                        + "\"lagSeconds\":5.0,\"memberId\":\"m1\",\"ownedSinceMs\":120000}")
+                .contains(
+                        "{\"topic\":\"orders\",\"partition\":0,\"committed\":4,\"logEnd\":10,\"lag\":6,"
+                                + "\"lagSeconds\":5.0,\"memberId\":\"m1\",\"ownedSinceMs\":120000,\"highWatermark\":10,\"totalLag\":6}")
                 .endsWith("],\"lag\":6}\n");
         assertThat(run("group", "describe", "nope")).isEqualTo(1);
         assertThat(err).isEqualTo("error: UNKNOWN_GROUP: no group 'nope'\n");

@@ -101,6 +101,7 @@ public record GroupDescription(
      *     lag
      * @param memberId the owner
      * @param ownedSince empty for members of classic groups
+     * @param highWatermark the end with the records of open transactions
      */
     public record Partition(
             TopicPartition topicPartition,
@@ -109,5 +110,28 @@ public record GroupDescription(
             OptionalLong lag,
             Optional<Duration> lagTime,
             Optional<String> memberId,
-            Optional<Instant> ownedSince) {}
+            Optional<Instant> ownedSince,
+            OptionalLong highWatermark) {
+
+        /** A partition without an open transaction. */
+        public Partition(
+                TopicPartition topicPartition,
+                OptionalLong committed,
+                OptionalLong logEnd,
+                OptionalLong lag,
+                Optional<Duration> lagTime,
+                Optional<String> memberId,
+                Optional<Instant> ownedSince) {
+            this(topicPartition, committed, logEnd, lag, lagTime, memberId, ownedSince, logEnd);
+        }
+
+        /** The lag up to the high watermark, which also grows behind an open transaction. */
+        public OptionalLong totalLag() {
+            if (lag.isEmpty() || highWatermark.isEmpty()) {
+                return OptionalLong.empty();
+            }
+            long heldFrom = Math.max(committed.orElse(0), logEnd.orElse(0));
+            return OptionalLong.of(lag.getAsLong() + Math.max(0, highWatermark.getAsLong() - heldFrom));
+        }
+    }
 }

@@ -142,7 +142,8 @@ final class GroupReplies {
                 isMeasured ? OptionalLong.of(lag) : OptionalLong.empty(),
                 lagTime,
                 owner == null ? Optional.empty() : Optional.of(owner.memberId()),
-                owner == null ? Optional.empty() : time(owner.sinceMs()));
+                owner == null ? Optional.empty() : time(owner.sinceMs()),
+                end == null ? OptionalLong.empty() : OptionalLong.of(end.offset() + end.heldCount()));
     }
 
     private static Optional<Instant> time(long timeMs) {

@@ -65,8 +65,9 @@ public final class OffsetLookup {
      *
      * @param ageMs of the record, by the clock of its leader; 0 where it was not asked for, or there is no record
      * @param sequence of the record, for the last one of a producer with a name; 0 where none is remembered
+     * @param heldCount the offsets behind the last stable one, if that was asked for
      */
-    public record Answer(long offset, long timestampMs, int leaderEpoch, long ageMs, long sequence) {}
+    public record Answer(long offset, long timestampMs, int leaderEpoch, long ageMs, long sequence, long heldCount) {}
 
     /** For each partition an answer, or why there is none. */
     public record Answers(Map<TopicPartition, Answer> found, Map<TopicPartition, Failure> missing) {}
@@ -163,7 +164,8 @@ public final class OffsetLookup {
                                 answer.getTimestampMs(),
                                 answer.getLeaderEpoch(),
                                 answer.getAgeMs(),
-                                answer.getSequence()),
+                                answer.getSequence(),
+                                answer.getHeldCount()),
                         null);
     }
 }

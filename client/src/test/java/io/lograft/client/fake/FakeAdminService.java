@@ -34,6 +34,8 @@ import io.lograft.proto.v1.RecordDeletionResult;
 import io.lograft.proto.v1.RemoveVoterRequest;
 import io.lograft.proto.v1.TopicResult;
 import io.lograft.proto.v1.TransferMetadataLeadershipRequest;
+import io.lograft.proto.v1.UndrainBrokerRequest;
+import io.lograft.proto.v1.UndrainBrokerResponse;
 import io.lograft.proto.v1.VoterState;
 import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.WireBytes;
@@ -274,6 +276,12 @@ final class FakeAdminService extends AdminServiceGrpc.AdminServiceImplBase {
         }
         partition.logStart = Math.max(partition.logStart, offset);
         return result.setLogStartOffset(partition.logStart);
+    }
+
+    @Override
+    public void undrainBroker(UndrainBrokerRequest request, StreamObserver<UndrainBrokerResponse> client) {
+        client.onNext(UndrainBrokerResponse.getDefaultInstance());
+        client.onCompleted();
     }
 
     @Override

@@ -114,6 +114,25 @@ class QueueCommandsTest {
     }
 
     @Test
+    void aSignalToTheWorkersProcessGroupCostsNoAttempt(@TempDir Path directory) throws Exception {
+        operator.runs("queue create stopped --topic jobs --attempts 1");
+        operator.pipes("job\n".repeat(48), "produce jobs");
+
+        Shell.Result stopped =
+                Shell.asBuilt().run(Operator.WAIT, "bash", "-c", """
+                set -m
+                bin/lograft -b "$0" queue work stopped --concurrency 16 -- \\
+                    sh -c 'touch "$0/$$"; exec sleep 100' "$1" &
+                while kill -0 $! && [ "$(ls "$1" | wc -l)" -lt 16 ]; do sleep 0.1; done
+                kill -TERM -- -$!
+                wait
+                """, shared.bootstrap(), directory.toString());
+
+        assertThat(stopped.err()).contains("0 records acknowledged, 0 attempts failed");
+        assertThat(work("stopped", "true").err()).contains("48 records acknowledged");
+    }
+
+    @Test
     void aMissingProgramCostsNoAttempt(@TempDir Path directory) throws IOException {
         createQueue("scripts");
         operator.pipes("kept\n", "produce jobs");

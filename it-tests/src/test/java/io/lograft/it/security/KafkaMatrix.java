@@ -85,7 +85,7 @@ abstract class KafkaMatrix {
             ListGroups | describe group:matrix-group | states_filter=none types_filter=none | matrix-group
             DescribeQuorum ListPartitionReassignments DescribeAcls DescribeUserScramCredentials | describe cluster
             DescribeLogDirs | describe cluster | | logDir=
-            ElectLeaders AlterPartitionReassignments AlterReplicaLogDirs AlterUserScramCredentials | alter cluster | *=absent
+            UnregisterBroker ElectLeaders AlterPartitionReassignments AlterReplicaLogDirs AlterUserScramCredentials | alter cluster | *=absent
             CreateAcls DeleteAcls | alter cluster
             DescribeClientQuotas ListConfigResources | describe-configs cluster
             AlterClientQuotas | alter-configs cluster

@@ -108,7 +108,7 @@ abstract class RpcMatrix {
             DescribeQuorum DescribeFencing DescribeLogDirectories ListEvents ListProblems | describe cluster
             DescribeAccess ExplainAccess DescribeSecurity | describe cluster
             ElectLeaders ReassignPartitions UpgradeMetadata SaveMetadata | alter cluster
-            DrainBroker ForgetBroker AddVoter RemoveVoter TransferMetadataLeadership MoveReplica | alter cluster | broker_id: 99
+            UndrainBroker DrainBroker ForgetBroker AddVoter RemoveVoter TransferMetadataLeadership MoveReplica | alter cluster | broker_id: 99
             DescribeBalance | describe cluster
             RebalanceCluster | alter cluster | validate_only: true
             SetMaintenance RetireBroker | alter cluster | broker_id: 99

@@ -64,6 +64,7 @@ public final class CommandCodec {
             case MetadataCommand.UnfenceBroker unfence -> stored.setUnfenceBroker(unfenceBroker(unfence));
             case MetadataCommand.FenceBrokers fence ->
                 stored.getFenceBrokersBuilder().addAllBrokers(storedRefs(fence.brokers()));
+            case MetadataCommand.UndrainBroker undrain -> stored.setUndrainBroker(brokerRef(undrain.broker()));
             case MetadataCommand.DrainBroker drain ->
                 stored.getDrainBrokerBuilder()
                         .setBroker(brokerRef(drain.broker()))
@@ -164,6 +165,7 @@ public final class CommandCodec {
             case FENCE_BROKERS ->
                 new MetadataCommand.FenceBrokers(
                         brokerRefs(stored.getFenceBrokers().getBrokersList()));
+            case UNDRAIN_BROKER -> new MetadataCommand.UndrainBroker(brokerRef(stored.getUndrainBroker()));
             case DRAIN_BROKER ->
                 new MetadataCommand.DrainBroker(
                         brokerRef(stored.getDrainBroker().getBroker()),

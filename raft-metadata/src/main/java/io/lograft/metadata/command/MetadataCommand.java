@@ -148,6 +148,14 @@ public sealed interface MetadataCommand {
         }
     }
 
+    /** Lets a drained broker take part again. */
+    record UndrainBroker(BrokerRef broker) implements MetadataCommand {
+        @Override
+        public int neededVersion() {
+            return MetadataVersion.BROKER_HEALTH;
+        }
+    }
+
     /**
      * Makes a topic.
      *

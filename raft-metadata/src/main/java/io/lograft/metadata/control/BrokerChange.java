@@ -57,6 +57,22 @@ final class BrokerChange {
         return settle(image, index, List.of(broker.withDraining()), Map.of());
     }
 
+    /** Its replicas then join the in-sync sets by their leaders' proposals. */
+    static Decision undrain(ClusterImage image, long index, BrokerRef ref) {
+        return checkRegistration(image, ref).orElseGet(() -> {
+            BrokerImage broker = image.brokers().get(ref.id());
+            if (broker.fenced()) {
+                return Decision.refused(
+                        ErrorCode.BROKER_FENCED, "broker " + ref.id() + " is not live; its next start ends a drain");
+            }
+            return broker.isRetiring()
+                    ? Decision.refused(
+                            ErrorCode.UNSAFE_CHANGE,
+                            "broker " + ref.id() + " is being decommissioned: cancel that first")
+                    : settle(image, index, List.of(broker.withoutDraining()), Map.of());
+        });
+    }
+
     /** Lets the broker take part, but for the replicas that it cannot vouch for. */
     static Decision unfence(ClusterImage image, long index, UnfenceBroker command) {
         Optional<Decision> refusal = checkRegistration(image, command.broker());

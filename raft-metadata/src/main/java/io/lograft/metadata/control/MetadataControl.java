@@ -43,6 +43,7 @@ public final class MetadataControl {
             case MetadataCommand.RegisterBroker register -> BrokerRegistration.decide(image, index, register);
             case MetadataCommand.UnfenceBroker unfence -> BrokerChange.unfence(image, index, unfence);
             case MetadataCommand.FenceBrokers fence -> BrokerChange.fence(image, index, fence);
+            case MetadataCommand.UndrainBroker undrain -> BrokerChange.undrain(image, index, undrain.broker());
             case MetadataCommand.DrainBroker drain -> BrokerChange.drain(image, index, drain);
             case MetadataCommand.ReportDirectories report -> DirectoryChange.report(image, index, report);
             case MetadataCommand.AssignDirectories assign -> DirectoryChange.assign(image, assign);

@@ -4,8 +4,10 @@ import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommand.ReassignPartitions;
+import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.MoveReason;
+import io.lograft.metadata.command.PlannedMove;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.image.BrokerImage;
@@ -78,6 +80,33 @@ final class Reassignments {
                                     ErrorCode.BUSY,
                                     image.nameOf(move.partition()) + " has changed since its move was planned"));
         });
+    }
+
+    /**
+     * Gives running moves the changed rate of Kafka's throttle. Its removal leaves a move's own throttle alone. The moves
+     * of healing follow their own setting.
+     */
+    static List<MetadataRecord> rethrottle(ClusterImage image, long formerRate, long rate) {
+        List<PlannedMove> moves = new ArrayList<>();
+        for (TopicImage topic : image.topics()) {
+            for (PartitionImage partition : topic.partitions()) {
+                partition
+                        .reassignment()
+                        .filter(move ->
+                                move.reason() == MoveReason.OPERATOR || move.reason() == MoveReason.MISSING_REPLICA)
+                        .filter(move -> move.throttleBytesPerSecond() != rate
+                                && (rate > 0 || move.throttleBytesPerSecond() == formerRate))
+                        .ifPresent(move -> moves.add(new PlannedMove(
+                                new PartitionId(topic.id(), partition.partition()),
+                                partition.partitionEpoch(),
+                                move.target().stream()
+                                        .flatMap(id -> partition.replica(id).stream())
+                                        .toList(),
+                                move.reason(),
+                                rate)));
+            }
+        }
+        return decide(image, new MetadataCommand.MoveReplicas(moves)).records();
     }
 
     /** Why the broker gets no new replica, as the rest of a sentence about it; empty if it may get one. */

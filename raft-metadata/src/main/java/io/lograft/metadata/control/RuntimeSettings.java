@@ -15,8 +15,10 @@ import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -92,7 +94,15 @@ public final class RuntimeSettings {
         MetadataRecord record = altered.isEmpty()
                 ? new MetadataRecord.RemoveSettingsRecord(command.owner())
                 : new MetadataRecord.SettingsRecord(command.owner(), altered);
-        return new Decision(List.of(record), CommandReply.OK);
+        List<MetadataRecord> records = new ArrayList<>(List.of(record));
+        if (image.metadataVersion() >= MetadataVersion.BROKER_HEALTH
+                && RATES.stream().anyMatch(rate -> !Objects.equals(present.get(rate), altered.get(rate)))) {
+            records.addAll(Reassignments.rethrottle(
+                    image,
+                    joiningBytesPerSecond(image),
+                    joiningBytesPerSecond(image.apply(image.index() + 1, List.of(record)))));
+        }
+        return new Decision(records, CommandReply.OK);
     }
 
     private static Optional<CommandReply> check(ClusterImage image, AlterSettings command) {

@@ -95,6 +95,20 @@ public record BrokerImage(
                 id, epoch, incarnation, address, directories, fenced, true, lastUnfencedEpoch, kafkaAddresses, healing);
     }
 
+    public BrokerImage withoutDraining() {
+        return new BrokerImage(
+                id,
+                epoch,
+                incarnation,
+                address,
+                directories,
+                fenced,
+                false,
+                lastUnfencedEpoch,
+                kafkaAddresses,
+                healing);
+    }
+
     public BrokerImage withKafkaAddresses(List<BrokerAddress> addresses) {
         return new BrokerImage(
                 id, epoch, incarnation, address, directories, fenced, draining, lastUnfencedEpoch, addresses, healing);

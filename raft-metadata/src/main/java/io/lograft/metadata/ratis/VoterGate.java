@@ -49,12 +49,17 @@ final class VoterGate extends ServerTransportFilter implements ServerInterceptor
 
     VoterGate(VoterTls tls) {
         this.tls = tls;
-        this.config = GrpcTlsConfig.newBuilder()
+        GrpcTlsConfig.Builder builder = GrpcTlsConfig.newBuilder()
                 .setKeyManager(tls.keyManager())
                 .setTrustManager(tls.trustManager())
                 .setMutualTls(true)
                 .setSslProvider(OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK)
-                .build();
+                .setProtocols(tls.versions());
+        if (!tls.suites().isEmpty()) {
+            // BoringSSL cannot leave out a suite of TLS 1.3.
+            builder.setSslProvider(SslProvider.JDK).setCipherSuites(tls.suites());
+        }
+        this.config = builder.build();
     }
 
     /** Puts the gate in front of the other interceptors of requests. */

@@ -1,5 +1,6 @@
 package io.lograft.metadata.ratis;
 
+import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
@@ -19,4 +20,9 @@ public interface VoterTls {
 
     /** True while some voter may dial without TLS. */
     boolean admitsPlaintext();
+
+    List<String> versions();
+
+    /** The cipher suites; empty for the usual ones. */
+    List<String> suites();
 }

@@ -28,8 +28,13 @@ public final class RecordSettingTable {
             .byDefault(1_048_588)
             .changes(AT_RUN_TIME)
             .described("The greatest size of a record batch, after compression. No batch can be larger than 16 MiB less"
-                    + " 4 KiB. A request that sets more is refused. A greater value in a broker's file or in a mirror's"
+                    + " 4 KiB. A request that sets more is refused by default. A greater value in a broker's file or in a mirror's"
                     + " source is lowered, with a warning.");
+
+    public static final Setting<String> MESSAGE_BYTES_EXCESS = ROWS.broker(
+                    "message.max.bytes.excess", oneOf("refuse", "lower"))
+            .byDefault("refuse")
+            .described("With lower, a request for a greater batch size than Lograft supports sets the greatest one.");
 
     public static final Setting<String> TIMESTAMP_TYPE = ROWS.broker(
                     "message.timestamp.type", oneOf("CreateTime", LOG_APPEND_TIME))

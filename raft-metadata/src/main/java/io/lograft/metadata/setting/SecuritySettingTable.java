@@ -35,6 +35,17 @@ public final class SecuritySettingTable {
                     + " name is the whole subject. Certificates of the CA from \"lograft security init\" are"
                     + " always named by their common name.");
 
+    public static final Setting<String> TLS_VERSIONS = ROWS.broker(
+                    "ssl.enabled.protocols", list("TLSv1.2, TLSv1.3, or both with a comma"))
+            .byDefault("TLSv1.2,TLSv1.3")
+            .described("The TLS versions that all listeners accept. Older versions are never accepted.");
+
+    public static final Setting<String> TLS_SUITES = ROWS.broker(
+                    "ssl.cipher.suites", list("Java's names of cipher suites, several with commas"))
+            .described(
+                    "Limits all listeners to these cipher suites. Only those of TLS 1.3, and ECDHE with GCM or ChaCha20,"
+                            + " are ever accepted. If it is set, Java does the encryption, which takes more CPU.");
+
     public static final Setting<String> AUDIT_FILE = ROWS.broker("security.audit.file", text("a file"))
             .described("The file for the audit log. Ten files of 100 MB are kept. The default is audit.jsonl in"
                     + " the first log directory. With /dev/stdout the lines go to standard output.");

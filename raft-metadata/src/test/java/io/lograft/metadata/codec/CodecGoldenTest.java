@@ -313,6 +313,7 @@ final class CodecGoldenTest {
                                 7_000,
                                 15_000))),
                 new MetadataCommand.ForgetBroker(REF),
+                new MetadataCommand.UndrainBroker(REF),
                 new MetadataCommand.AnnounceKafkaAddresses(REF, List.of(ADDRESS)),
                 new MetadataCommand.PlaceTopic(
                         new MetadataCommand.CreateTopic(

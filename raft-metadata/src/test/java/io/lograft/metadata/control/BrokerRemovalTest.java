@@ -67,4 +67,17 @@ final class BrokerRemovalTest {
         assertThat(world.image().metadataVersion()).isEqualTo(MetadataVersion.FORGETS_BROKERS);
         assertThat(forget(3).isOk()).isTrue();
     }
+
+    @Test
+    void onlyALiveBrokerIsUndrained() {
+        raise(MetadataVersion.BROKER_HEALTH);
+        world.submit(new MetadataCommand.DrainBroker(world.ref(2)));
+        world.submit(new MetadataCommand.DrainBroker(world.ref(3)));
+        world.fence(3);
+
+        assertThat(world.submit(new MetadataCommand.UndrainBroker(world.ref(3))).error())
+                .isEqualTo(ErrorCode.BROKER_FENCED);
+        world.submit(new MetadataCommand.UndrainBroker(world.ref(2)));
+        assertThat(world.image().brokers().get(new BrokerId(2)).isAvailable()).isTrue();
+    }
 }

@@ -199,6 +199,9 @@ final class RandomCommandsTest {
             }
             return new MetadataCommand.FenceBrokers(brokers);
         } else if (kind < 45) {
+            if (kind == 44 && image.metadataVersion() >= MetadataVersion.BROKER_HEALTH) {
+                return new MetadataCommand.UndrainBroker(broker(random, image));
+            }
             return new MetadataCommand.DrainBroker(broker(random, image), random.nextBoolean());
         } else if (kind < 50) {
             return createTopic(random);

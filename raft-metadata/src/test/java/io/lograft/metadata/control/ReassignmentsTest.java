@@ -7,17 +7,22 @@ import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.HandOverRequest;
 import io.lograft.metadata.command.IsrProposal;
+import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommand.DrainBroker;
 import io.lograft.metadata.command.MetadataCommand.ElectLeaders;
 import io.lograft.metadata.command.MetadataCommand.HandOverLeadership;
 import io.lograft.metadata.command.MetadataCommand.ReassignPartitions;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.metadata.command.Reassignment;
+import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -236,6 +241,26 @@ final class ReassignmentsTest {
         assertThat(partition().eligible()).isEqualTo(ids(4));
         assertThat(reassign().error()).isEqualTo(ErrorCode.UNSAFE_CHANGE);
         assertThat(partition().eligible()).isEqualTo(ids(4));
+    }
+
+    @Test
+    void aRunningMoveFollowsKafkasThrottle() {
+        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.BROKER_HEALTH));
+        topicOfThree();
+        reassign(4, 2, 3);
+        String key = "leader.replication.throttled.rate";
+
+        for (long rate : List.of(500L, 9_000L)) {
+            world.submit(new MetadataCommand.AlterSettings(
+                    SettingsOwner.ALL_BROKERS,
+                    new TreeMap<>(Map.of(key, Long.toString(rate))),
+                    new TreeSet<>(),
+                    false));
+            assertThat(partition().reassignment()).contains(new Reassignment(ids(4, 2, 3), ids(4), rate));
+        }
+        world.submit(new MetadataCommand.AlterSettings(
+                SettingsOwner.ALL_BROKERS, new TreeMap<>(), new TreeSet<>(List.of(key)), false));
+        assertThat(partition().reassignment()).contains(new Reassignment(ids(4, 2, 3), ids(4), 0));
     }
 
     @Test

@@ -247,6 +247,7 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
             case MetadataCommand.JudgeBroker judge -> false;
             case MetadataCommand.SetMaintenance maintenance -> true;
             case MetadataCommand.RetireBroker retire -> true;
+            case MetadataCommand.UndrainBroker undrain -> true;
             case MetadataCommand.ForgetBroker forget -> true;
             case MetadataCommand.AnnounceKafkaAddresses announce -> true;
             case MetadataCommand.ElectLeaders elect -> true;

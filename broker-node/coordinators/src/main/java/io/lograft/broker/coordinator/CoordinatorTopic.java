@@ -3,10 +3,12 @@ package io.lograft.broker.coordinator;
 import io.lograft.broker.transport.Destination;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.placement.TopicPlacement;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.StorageSettingTable;
 import io.lograft.model.BrokerId;
@@ -24,8 +26,8 @@ import java.util.function.Supplier;
 
 /**
  * An internal topic as clients of its coordinators see it. It is created when the first client asks for a coordinator,
- * with as many replicas as configured if the cluster has that many brokers. While fewer of them are live it is not
- * created, because it would keep too few replicas for ever. Safe for use by several threads.
+ * with as many replicas as configured if the cluster has that many brokers. If some of them are down, it gets
+ * the missing replicas later. It is not created with fewer than a write needs. Safe for use by several threads.
  */
 public final class CoordinatorTopic {
     /** A broker that starts does not know the cluster's metadata version, so it must not blame that. */
@@ -127,18 +129,28 @@ public final class CoordinatorTopic {
     }
 
     private CompletableFuture<CommandReply> create() {
-        int brokerCount = image.get().replicaBrokers().size();
+        ClusterImage now = image.get();
+        TopicDefaults usual = settings.defaults();
+        int wanted = Math.clamp(now.replicaBrokers().size(), 1, settings.replicationFactor());
+        int live = TopicPlacement.candidates(now).size();
+        // A topic with the default number of replicas grows to that number.
+        boolean grows = live < wanted
+                && live >= Math.max(2, usual.minInsyncReplicas())
+                && now.metadataVersion() >= MetadataVersion.TOPIC_GROWTH;
         MetadataCommand.CreateTopic command = new MetadataCommand.CreateTopic(
                 new TopicId(random.nextLong(), random.nextLong()),
                 topic.topicName(),
                 settings.partitionCount(),
-                Math.max(1, Math.min(settings.replicationFactor(), brokerCount)),
+                grows ? 0 : wanted,
                 new TreeMap<>(Map.of(
                         RetentionSettingTable.CLEANUP_POLICY.topicKey(),
                         RetentionSettingTable.COMPACT,
                         StorageSettingTable.SEGMENT_BYTES.topicKey(),
                         Integer.toString(settings.segmentBytes()))),
-                settings.defaults(),
+                grows
+                        ? new TopicDefaults(
+                                usual.partitionCount(), wanted, usual.minInsyncReplicas(), usual.flushMode())
+                        : usual,
                 random.nextLong(),
                 true,
                 false);

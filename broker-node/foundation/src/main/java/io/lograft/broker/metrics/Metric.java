@@ -239,6 +239,13 @@ public enum Metric {
             "Records after the committed offsets. Deleted records do not count.",
             "group",
             "topic"),
+    GROUP_TOTAL_LAG_RECORDS(
+            Section.GROUPS,
+            Type.GAUGE,
+            "lograft_group_total_lag_records",
+            "The lag up to the high watermark, which also grows behind an open transaction.",
+            "group",
+            "topic"),
     GROUP_LAG_TIME(
             Section.GROUPS,
             Type.GAUGE,

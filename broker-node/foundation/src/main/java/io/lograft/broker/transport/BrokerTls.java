@@ -1,7 +1,6 @@
 package io.lograft.broker.transport;
 
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
-import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.InternalProtocolNegotiators;
@@ -17,13 +16,11 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
-import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.netty.util.AsciiString;
 import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
@@ -60,16 +57,15 @@ public final class BrokerTls {
     private final SslContext http;
     private final SslContext dialling;
 
-    public BrokerTls(BrokerCertificates certificates, Logins logins) throws SSLException {
+    public BrokerTls(BrokerCertificates certificates, Logins logins, TlsChoice choice) throws SSLException {
         this.certificates = certificates;
         this.logins = logins;
         // A handshake proves who has the key, but has no words to refuse with. So gRPC's gate judges the certificate.
-        grpc = GrpcSslContexts.configure(server(ServerKeys.Preference.OWN, chain -> {}))
-                .build();
-        kafka = server(ServerKeys.Preference.PUBLIC, new KnownClients()).build();
+        grpc = choice.buildForGrpc(server(ServerKeys.Preference.OWN, chain -> {}));
+        kafka = choice.build(server(ServerKeys.Preference.PUBLIC, new KnownClients()));
         // Browsers offer every certificate that they have unless authorities are named, and only the JDK names them
         // afresh for each handshake.
-        http = server(ServerKeys.Preference.PUBLIC, new KnownClients() {
+        http = choice.build(server(ServerKeys.Preference.PUBLIC, new KnownClients() {
                     @Override
                     public List<X509Certificate> issuers() {
                         TlsFiles.Content now = certificates.content();
@@ -78,8 +74,7 @@ public final class BrokerTls {
                                 .toList();
                     }
                 })
-                .sslProvider(SslProvider.JDK)
-                .build();
+                .sslProvider(SslProvider.JDK));
         dialling = ChannelSecurity.context(certificates::content);
     }
 
@@ -94,8 +89,6 @@ public final class BrokerTls {
         return SslContextBuilder.forServer(new ServerKeys(certificates, preference))
                 .trustManager(new LiveTrust(certificates::content, clients))
                 .clientAuth(ClientAuth.OPTIONAL)
-                .protocols("TLSv1.3", "TLSv1.2")
-                .ciphers(Http2SecurityUtil.CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
                 .sessionTimeout(1);
     }
 

@@ -24,6 +24,10 @@ record ClusterActions(Admin admin, Query query) {
         return new Drained(drain.leadershipsLeft(), drain.isComplete());
     }
 
+    void undrain() {
+        admin.undrainBroker(query.id("id"));
+    }
+
     void forget() {
         admin.forgetBroker(query.id("id"));
     }

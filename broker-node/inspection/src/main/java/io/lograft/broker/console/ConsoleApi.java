@@ -29,6 +29,7 @@ final class ConsoleApi {
         view("events", ClusterPages.EventList.class, visit -> new ClusterPages(visit).events());
         view("history", HistoryPages.Charts.class, visit -> new HistoryPages(visit).history());
         change("drain-broker", ClusterActions.Drained.class, visit -> new ClusterActions(visit).drain());
+        change("undrain-broker", visit -> new ClusterActions(visit).undrain());
         change("forget-broker", visit -> new ClusterActions(visit).forget());
         change("begin-maintenance", visit -> new ClusterActions(visit).beginMaintenance());
         change("end-maintenance", visit -> new ClusterActions(visit).endMaintenance());

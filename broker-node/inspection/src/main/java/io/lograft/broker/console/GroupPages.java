@@ -47,6 +47,7 @@ record GroupPages(Visit visit) {
             OptionalLong committed,
             OptionalLong logEnd,
             OptionalLong lag,
+            OptionalLong totalLag,
             Optional<Long> lagSeconds,
             Optional<String> memberId,
             boolean hasFinding) {}
@@ -110,6 +111,7 @@ record GroupPages(Visit visit) {
                 partition.committed(),
                 partition.logEnd(),
                 partition.lag(),
+                partition.totalLag(),
                 partition.lagTime().map(Duration::toSeconds),
                 partition.memberId(),
                 troubled.contains(partition.topicPartition()));

@@ -14,7 +14,9 @@ public final class BrokerFindings {
     public static List<String> nextSteps(ClusterDescription cluster, ClusterDescription.Broker broker) {
         if (!broker.isFenced()) {
             return broker.isDraining()
-                    ? List.of("Stop it on its machine: lograft broker stop. It takes part again when it restarts.")
+                    ? List.of(
+                            "Stop it on its machine: lograft broker stop. It takes part again when it restarts.",
+                            "Or let it take part again now: lograft broker undrain " + broker.id())
                     : List.of();
         }
         List<String> steps = new ArrayList<>();

@@ -96,9 +96,7 @@ public record Move(TopicPartition partition, TopicDescription.Partition state, L
         if (broker.isFenced()) {
             return Optional.of("fenced");
         }
-        return broker.isDraining()
-                ? Optional.of("drained until it restarts")
-                : SicknessFindings.word(broker.sicknesses());
+        return broker.isDraining() ? Optional.of("drained") : SicknessFindings.word(broker.sicknesses());
     }
 
     /** A move as JSON. */

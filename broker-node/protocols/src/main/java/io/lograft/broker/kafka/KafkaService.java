@@ -16,6 +16,7 @@ import io.lograft.broker.kafka.admin.RecordDeletionHandler;
 import io.lograft.broker.kafka.admin.RequestBatches;
 import io.lograft.broker.kafka.admin.TopicCreation;
 import io.lograft.broker.kafka.admin.TopicHandlers;
+import io.lograft.broker.kafka.admin.UnregisterBrokerHandler;
 import io.lograft.broker.kafka.cluster.ApiVersionsHandler;
 import io.lograft.broker.kafka.cluster.ClusterHandler;
 import io.lograft.broker.kafka.cluster.MetadataHandler;
@@ -233,6 +234,7 @@ public final class KafkaService {
         LogDirHandlers directories = new LogDirHandlers(cluster, parts.directories());
         GroupAdminHandlers groups = new GroupAdminHandlers(parts.groups(), parts.shareGroups());
         handlers.put(ApiKeys.DESCRIBE_CLUSTER, new ClusterHandler(cluster));
+        handlers.put(ApiKeys.UNREGISTER_BROKER, new UnregisterBrokerHandler(parts.changes()));
         handlers.put(ApiKeys.DESCRIBE_QUORUM, new QuorumHandler(parts.quorum()));
         handlers.put(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, new TopicDescriptions(cluster));
         handlers.put(ApiKeys.CREATE_TOPICS, topics::create);

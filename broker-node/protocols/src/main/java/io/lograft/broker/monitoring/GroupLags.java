@@ -23,19 +23,22 @@ public final class GroupLags {
     /** The next record to read, which is behind the committed offset where records were deleted. */
     public record Unread(long offset, long ageMs) {}
 
+    /** The two ends of a partition, which differ while a transaction is open. */
+    public record Ends(long stable, long highWatermark) {}
+
     /** Asks the leaders of partitions. May block; late answers are left out. */
     public interface Leaders {
-        Map<PartitionId, Long> ends(Set<PartitionId> partitions);
+        Map<PartitionId, Ends> ends(Set<PartitionId> partitions);
 
         Map<Spot, Unread> unread(Set<Spot> spots);
     }
 
     /** The lag of a group in a topic: the sum of the records, and the age of the oldest. */
-    public record InTopic(String group, String topic, int memberCount, long records, long ageMs) {}
+    public record InTopic(String group, String topic, int memberCount, long records, long ageMs, long heldRecords) {}
 
-    private record Lag(long records, long ageMs) {
+    private record Lag(long records, long ageMs, long heldRecords) {
         Lag plus(Lag other) {
-            return new Lag(records + other.records, Math.max(ageMs, other.ageMs));
+            return new Lag(records + other.records, Math.max(ageMs, other.ageMs), heldRecords + other.heldRecords);
         }
     }
 
@@ -45,21 +48,24 @@ public final class GroupLags {
     public static String metrics(List<GroupStanding> groups, ClusterImage image, Leaders leaders) {
         MetricFamily members = new MetricFamily(Metric.GROUP_MEMBERS);
         MetricFamily records = new MetricFamily(Metric.GROUP_LAG_RECORDS);
+        MetricFamily total = new MetricFamily(Metric.GROUP_TOTAL_LAG_RECORDS);
         MetricFamily time = new MetricFamily(Metric.GROUP_LAG_TIME);
         groups.forEach(group -> members.add(group.memberCount(), group.groupId()));
         for (InTopic lag : of(groups, image, leaders)) {
             records.add(lag.records(), lag.group(), lag.topic());
+            total.add(lag.records() + lag.heldRecords(), lag.group(), lag.topic());
             time.add(lag.ageMs() / 1_000.0, lag.group(), lag.topic());
         }
-        return members.text() + records.text() + time.text();
+        return members.text() + records.text() + total.text() + time.text();
     }
 
     /** A partition whose leader does not answer adds nothing. */
     public static List<InTopic> of(List<GroupStanding> groups, ClusterImage image, Leaders leaders) {
         Set<Spot> spots = groups.stream().flatMap(GroupLags::spots).collect(Collectors.toCollection(HashSet::new));
-        Map<PartitionId, Long> ends =
+        Map<PartitionId, Ends> ends =
                 leaders.ends(spots.stream().map(Spot::partition).collect(Collectors.toSet()));
-        spots.removeIf(spot -> spot.offset() >= ends.getOrDefault(spot.partition(), 0L));
+        spots.removeIf(spot -> spot.offset()
+                >= ends.getOrDefault(spot.partition(), new Ends(0, 0)).stable());
         Map<Spot, Unread> unread = leaders.unread(spots);
 
         List<InTopic> found = new ArrayList<>();
@@ -70,17 +76,21 @@ public final class GroupLags {
                             spots.contains(spot) ? unread.containsKey(spot) : ends.containsKey(spot.partition()))
                     .forEach(spot -> {
                         Unread next = unread.getOrDefault(spot, new Unread(spot.offset(), 0));
+                        Ends end = ends.get(spot.partition());
+                        long held = Math.max(0, end.highWatermark() - Math.max(end.stable(), next.offset()));
                         lags.merge(
                                 spot.partition().topic(),
-                                new Lag(
-                                        image.gapsOf(spot.partition())
-                                                .countBetween(next.offset(), ends.get(spot.partition())),
-                                        next.ageMs()),
+new Lag(image.gapsOf(spot.partition()).countBetween(next.offset(), end.stable()), next.ageMs(), held),
                                 Lag::plus);
                     });
             lags.forEach((id, lag) -> image.topic(id)
                     .ifPresent(topic -> found.add(new InTopic(
-                            group.groupId(), topic.name(), group.memberCount(), lag.records(), lag.ageMs()))));
+                            group.groupId(),
+                            topic.name(),
+                            group.memberCount(),
+                            lag.records(),
+                            lag.ageMs(),
+                            lag.heldRecords()))));
         }
         return found;
     }

@@ -43,6 +43,7 @@ import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -140,6 +141,7 @@ public final class SampleRequests {
                                 .setCount(9));
                 yield request;
             }
+            case UNREGISTER_BROKER -> new UnregisterBrokerRequestData().setBrokerId(9);
             case ELECT_LEADERS -> {
                 ElectLeadersRequestData request = new ElectLeadersRequestData();
                 request.topicPartitions()

@@ -157,8 +157,8 @@ class InsightTest {
                 new GroupStanding("a\"\\\n", 2, Map.of(ORDERS, new CommittedOffset(10, -1, "", 0)), Set.of());
         GroupLags.Leaders leaders = new GroupLags.Leaders() {
             @Override
-            public Map<PartitionId, Long> ends(Set<PartitionId> partitions) {
-                return Map.of(ORDERS, 100L);
+            public Map<PartitionId, GroupLags.Ends> ends(Set<PartitionId> partitions) {
+                return Map.of(ORDERS, new GroupLags.Ends(100, 125));
             }
 
             @Override
@@ -169,7 +169,10 @@ class InsightTest {
 
         String labels = "{group=\"a\\\"\\\\\\n\",topic=\"orders\"}";
         assertThat(GroupLags.metrics(List.of(group), image, leaders).lines())
-                .contains("lograft_group_lag_records" + labels + " 30", "lograft_group_lag_seconds" + labels + " 1.5");
+                .contains(
+                        "lograft_group_lag_records" + labels + " 30",
+                        "lograft_group_total_lag_records" + labels + " 55",
+                        "lograft_group_lag_seconds" + labels + " 1.5");
     }
 
     @Test

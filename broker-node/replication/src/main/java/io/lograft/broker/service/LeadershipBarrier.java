@@ -1,5 +1,6 @@
 package io.lograft.broker.service;
 
+import io.lograft.model.PartitionId;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -12,4 +13,9 @@ public interface LeadershipBarrier {
 
     /** Completes normally once the metadata are fresh; fails where the controller cannot be reached in time. */
     CompletableFuture<Void> pass();
+
+    /** The same for a caller that needs only the leadership of this partition to be fresh. */
+    default CompletableFuture<Void> pass(PartitionId partition) {
+        return pass();
+    }
 }

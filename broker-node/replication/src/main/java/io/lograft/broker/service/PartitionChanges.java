@@ -3,8 +3,10 @@ package io.lograft.broker.service;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.metadata.control.TopicRules;
+import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -24,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Elects leaders and moves replicas on behalf of administrators. A refusal comes in the reply, never as an exception.
+ * Elects leaders, moves replicas and forgets brokers on behalf of administrators. A refusal comes in the reply, never as an exception.
  * Safe for use by several threads.
  */
 public final class PartitionChanges {
@@ -150,6 +152,33 @@ public final class PartitionChanges {
         return new PartitionTarget(
                 new PartitionId(topic.id(), target.partition()),
                 target.replicas().stream().map(BrokerId::new).toList());
+    }
+
+    /** Removes the registration of a broker that is gone, and has neither replicas nor a vote. */
+    public CompletableFuture<CommandReply> forgetBroker(int id) {
+        Optional<BrokerImage> broker = id < 0 ? Optional.empty() : state.image().broker(new BrokerId(id));
+        CommandReply refusal;
+        if (broker.isEmpty()) {
+            refusal = CommandReply.refused(ErrorCode.UNKNOWN_BROKER, "no broker has registered as " + id);
+        } else if (state.image().metadataVersion() < MetadataVersion.FORGETS_BROKERS) {
+            // Voters of an earlier build would stop at the command.
+            refusal = CommandReply.refused(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "a broker can be forgotten once all voters and live brokers run this build of Lograft,"
+                            + " and after lograft metadata upgrade");
+        } else if (state.voters().contains(broker.get().id())) {
+            refusal = CommandReply.refused(
+                    ErrorCode.UNSAFE_CHANGE,
+                    "broker " + id + " votes in the metadata quorum: remove it there first (metadata remove-voter " + id
+                            + ")");
+        } else {
+            LOG.info(
+                    "forgetting broker {} at an operator's request",
+                    broker.get().ref());
+            return controller.submit(
+                    new MetadataCommand.ForgetBroker(broker.get().ref()));
+        }
+        return CompletableFuture.completedFuture(refusal);
     }
 
     /** Why the request as a whole is invalid, if it is. */

@@ -17,8 +17,14 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class RuntimeChanges {
     private final CommandSubmitter controller;
+    private final SettingLimits.OnExcess onExcess;
 
     public RuntimeChanges(CommandSubmitter controller) {
+        this(controller, SettingLimits.OnExcess.REFUSE);
+    }
+
+    public RuntimeChanges(CommandSubmitter controller, SettingLimits.OnExcess onExcess) {
+        this.onExcess = onExcess;
         this.controller = controller;
     }
 
@@ -32,7 +38,7 @@ public final class RuntimeChanges {
                     CommandReply.refused(ErrorCode.INVALID_CONFIG, announced.get() + " is set in each broker's file"));
         }
         return TopicChanges.checkSizes("'" + owner.name() + "'", set, removed)
-                .or(() -> SettingLimits.refusal(owner, set))
+                .or(() -> SettingLimits.refusal(owner, set).filter(any -> onExcess == SettingLimits.OnExcess.REFUSE))
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> {
                     SettingChange change = SettingChange.of(owner, set, removed);

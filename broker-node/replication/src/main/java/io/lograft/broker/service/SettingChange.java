@@ -35,6 +35,8 @@ public record SettingChange(SortedMap<String, String> set, SortedSet<String> rem
     /** Before metadata version 5 the settings for compatibility with Kafka are checked, and then left out. */
     static SettingChange ofTopic(Map<String, String> written, Collection<String> removed, int metadataVersion) {
         SettingChange change = plain(SettingTable.ofTopics(), written, removed);
+        // As in Kafka, removing a setting that does not exist does nothing.
+        change.removed.removeIf(key -> !SettingTable.ofTopics().containsKey(key) && !written.containsKey(key));
         for (Setting<Long> bound : FLUSH_BOUNDS) {
             String value = change.set.get(bound.topicKey());
             if (value != null && !value.equals(bound.defaultText().orElseThrow())) {

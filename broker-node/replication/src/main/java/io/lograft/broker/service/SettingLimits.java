@@ -3,6 +3,7 @@ package io.lograft.broker.service;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.setting.GroupSettingTable;
+import io.lograft.metadata.setting.RecordSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.ErrorCode;
@@ -17,6 +18,16 @@ import java.util.function.Function;
  * The quorum still takes it, as it must decide old log entries as before, and as mirrors and restores copy settings. Pure.
  */
 public final class SettingLimits {
+    /** What becomes of a client's change with such a value. */
+    public enum OnExcess {
+        REFUSE,
+        LOWER;
+
+        public static OnExcess of(SettingSources broker) {
+            return startedWith(broker, RecordSettingTable.MESSAGE_BYTES_EXCESS).equals("lower") ? LOWER : REFUSE;
+        }
+    }
+
     private SettingLimits() {}
 
     /** For settings of a topic, as people write them. */
@@ -45,7 +56,7 @@ public final class SettingLimits {
                                 + GroupSettingTable.GROUP_SESSION_MAX.key() + " (" + most + ")"));
     }
 
-    private static int startedWith(SettingSources broker, Setting<Integer> setting) {
+    private static <T> T startedWith(SettingSources broker, Setting<T> setting) {
         return setting.read(broker.startedWith(setting).orElseThrow());
     }
 
@@ -95,6 +106,7 @@ public final class SettingLimits {
                 .map(excess -> CommandReply.refused(
                         ErrorCode.INVALID_CONFIG,
                         excess.key() + "=" + excess.written() + " is beyond what Lograft supports; the limit is "
-                                + excess.effective()));
+                                + excess.effective() + ". Brokers with " + RecordSettingTable.MESSAGE_BYTES_EXCESS.key()
+                                + "=lower take that instead"));
     }
 }

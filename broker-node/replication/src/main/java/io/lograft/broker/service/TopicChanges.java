@@ -44,11 +44,12 @@ public final class TopicChanges {
     private final TopicDefaults defaults;
     private final Supplier<ClusterImage> image;
     private final Map<String, String> newTopicSettings;
+    private final SettingLimits.OnExcess onExcess;
     private final SecureRandom random = new SecureRandom();
 
     /** {@code defaults}: for the values that a request leaves out. */
     public TopicChanges(CommandSubmitter controller, TopicDefaults defaults, Supplier<ClusterImage> image) {
-        this(controller, defaults, image, Map.of());
+        this(controller, defaults, image, Map.of(), SettingLimits.OnExcess.REFUSE);
     }
 
     /** {@code newTopicSettings}: a new topic gets each as its own, unless the request sets it. */
@@ -56,7 +57,9 @@ public final class TopicChanges {
             CommandSubmitter controller,
             TopicDefaults defaults,
             Supplier<ClusterImage> image,
-            Map<String, String> newTopicSettings) {
+            Map<String, String> newTopicSettings,
+            SettingLimits.OnExcess onExcess) {
+        this.onExcess = onExcess;
         this.newTopicSettings = newTopicSettings;
         this.controller = controller;
         this.defaults = defaults;
@@ -65,7 +68,7 @@ public final class TopicChanges {
 
     /** The same changes as parts of one request: their replies come after the batch has ended. */
     public TopicChanges in(CommandBatch batch) {
-        return new TopicChanges(controller.redirectedTo(batch), defaults, image, newTopicSettings);
+        return new TopicChanges(controller.redirectedTo(batch), defaults, image, newTopicSettings, onExcess);
     }
 
     public TopicDefaults defaults() {
@@ -183,7 +186,8 @@ public final class TopicChanges {
         return (name.length() > TopicRules.NAME_CHARS_MAX
                         ? TopicRules.checkName(name)
                         : checkSizes("topic '" + name + "'", settings, keys)
-                                .or(() -> SettingLimits.refusalOfTopic(settings)))
+                                .or(() -> SettingLimits.refusalOfTopic(settings)
+                                        .filter(any -> onExcess == SettingLimits.OnExcess.REFUSE)))
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> submit(command.get()));
     }

@@ -60,8 +60,8 @@ final class RemoteStorageGuardTest {
     /** Before metadata version 5 the quorum refuses the setting, which must therefore reach it. */
     @Test
     void aNewTopicGetsTheBrokersDefaultUnlessItHasItsOwn() {
-        TopicChanges changes =
-                new TopicChanges(guard, TopicDefaults.STANDARD, ClusterImage::empty, Map.of(KEY, "true"));
+        TopicChanges changes = new TopicChanges(
+                guard, TopicDefaults.STANDARD, ClusterImage::empty, Map.of(KEY, "true"), SettingLimits.OnExcess.REFUSE);
 
         assertThat(changes.stored(Map.of())).containsEntry(KEY, "true");
         assertThat(changes.stored(Map.of(KEY, ""))).containsEntry(KEY, "true");

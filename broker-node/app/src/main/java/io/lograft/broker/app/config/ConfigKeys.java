@@ -64,6 +64,8 @@ final class ConfigKeys {
             SecurityKeys.SUPER_USERS,
             SecurityKeys.PRINCIPAL_RULES,
             SecurityKeys.AUDIT_FILE,
+            SecurityKeys.TLS_VERSIONS,
+            SecurityKeys.TLS_SUITES,
             SecurityKeys.TOKEN_KEYS,
             SecurityKeys.TOKEN_AUDIENCES,
             SaslKeys.TLS_MECHANISMS,

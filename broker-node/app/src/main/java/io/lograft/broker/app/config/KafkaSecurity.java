@@ -12,6 +12,7 @@ import static io.lograft.metadata.setting.SecuritySettingTable.TOKEN_KEYS;
 import static io.lograft.metadata.setting.SecuritySettingTable.TOKEN_USER;
 
 import io.lograft.broker.text.JaasEntry;
+import io.lograft.metadata.setting.SecuritySettingTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,8 @@ final class KafkaSecurity {
     static final Set<String> SAME_NAMES = Set.of(
             SUPER_USERS.key(),
             PRINCIPAL_RULES.key(),
+            SecuritySettingTable.TLS_VERSIONS.key(),
+            SecuritySettingTable.TLS_SUITES.key(),
             KERBEROS_SERVICE.key(),
             KERBEROS_RULES.key(),
             TOKEN_KEYS.key(),
@@ -120,11 +123,11 @@ final class KafkaSecurity {
                 .filter(name -> kafka.get(name).equalsIgnoreCase("required"))
                 .ifPresent(name -> refuse(
                         name, "a password, token or ticket is enough here, without a certificate; leave it out"));
-        lines.nameFor(listener, "ssl.enabled.protocols")
-                .filter(name -> !SaslKeys.words(kafka.get(name)).contains("TLSV1.2"))
-                .ifPresent(name -> refuse(name, "every listener accepts TLSv1.2 and TLSv1.3; leave it out"));
-        lines.nameFor(listener, "ssl.cipher.suites")
-                .ifPresent(name -> refuse(name, "the cipher suites cannot be chosen; leave it out"));
+        for (String key : List.of(SecuritySettingTable.TLS_VERSIONS.key(), SecuritySettingTable.TLS_SUITES.key())) {
+            lines.nameAt(listener, key)
+                    .filter(name -> !lines.take(name).equals(kafka.get(key)))
+                    .ifPresent(name -> refuse(name, "all listeners have the same value; set " + key + " instead"));
+        }
     }
 
     private void rights() {

@@ -3,6 +3,7 @@ package io.lograft.broker.app.config;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.login.SubjectNames;
 import io.lograft.broker.access.login.Tokens;
+import io.lograft.broker.transport.TlsChoice;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
@@ -25,4 +26,5 @@ public record SecurityConfig(
         SubjectNames subjectNames,
         Optional<Path> auditFile,
         Optional<Tokens.Settings> tokens,
-        SaslConfig sasl) {}
+        SaslConfig sasl,
+        TlsChoice tls) {}

@@ -5,6 +5,7 @@ import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.login.SubjectNames;
 import io.lograft.broker.access.login.Tokens;
 import io.lograft.broker.kafka.security.PrincipalRules;
+import io.lograft.broker.transport.TlsChoice;
 import io.lograft.metadata.setting.SecuritySettingTable;
 import io.lograft.metadata.setting.Setting;
 import java.net.MalformedURLException;
@@ -29,6 +30,9 @@ final class SecurityKeys {
     static final Setting<Set<String>> TOKEN_AUDIENCES =
             SecuritySettingTable.TOKEN_AUDIENCES.readAs(text -> Set.copyOf(List.of(text.split(" *, *"))));
 
+    static final Setting<List<String>> TLS_VERSIONS = SecuritySettingTable.TLS_VERSIONS.readAs(TlsChoice::versionsIn);
+    static final Setting<List<String>> TLS_SUITES = SecuritySettingTable.TLS_SUITES.readAs(TlsChoice::suitesIn);
+
     private SecurityKeys() {}
 
     /** Builds the configuration from all these keys. */
@@ -50,7 +54,10 @@ final class SecurityKeys {
                 settings.optional(PRINCIPAL_RULES).orElse(SubjectNames.WHOLE_SUBJECT),
                 settings.optional(AUDIT_FILE),
                 tokens(settings),
-                SaslKeys.read(settings, mode, kafka));
+                SaslKeys.read(settings, mode, kafka),
+                new TlsChoice(
+                        settings.value(TLS_VERSIONS),
+                        settings.optional(TLS_SUITES).orElse(List.of())));
     }
 
     private static Optional<Tokens.Settings> tokens(ConfigValues settings) throws ConfigException {

@@ -13,6 +13,7 @@ import io.lograft.broker.kafka.KafkaListener;
 import io.lograft.broker.kafka.KafkaService;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.service.RuntimeChanges;
+import io.lograft.broker.service.SettingLimits;
 import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.command.BrokerAddress;
@@ -106,7 +107,9 @@ public final class KafkaEndpoints implements AutoCloseable {
                         new KafkaService.Topics(
                                 parts.topicChanges(), parts.timedTopicCommands(), kafka.createsTopics()),
                         new KafkaService.Settings(
-                                new RuntimeChanges(parts.clientCommands()), parts.settings(), parts.deadLetterTopics()),
+                                new RuntimeChanges(parts.clientCommands(), SettingLimits.OnExcess.of(parts.settings())),
+                                parts.settings(),
+                                parts.deadLetterTopics()),
                         security.forKafka(parts.clientCommands()),
                         metrics),
                 readers);

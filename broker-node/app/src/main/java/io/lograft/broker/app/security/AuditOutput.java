@@ -3,23 +3,15 @@ package io.lograft.broker.app.security;
 import ch.qos.logback.core.AsyncAppenderBase;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.ContextBase;
-import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import ch.qos.logback.core.encoder.EchoEncoder;
-import ch.qos.logback.core.rolling.RollingFileAppender;
-import ch.qos.logback.core.rolling.RollingPolicyBase;
-import ch.qos.logback.core.rolling.RolloverFailure;
-import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
-import ch.qos.logback.core.status.Status;
-import ch.qos.logback.core.status.StatusListener;
-import ch.qos.logback.core.util.Duration;
-import ch.qos.logback.core.util.FileSize;
 import io.lograft.broker.access.AuditSink;
 import io.lograft.broker.app.config.ConfigException;
-import io.lograft.broker.app.logging.OutputRotation;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -30,14 +22,14 @@ final class AuditOutput implements AuditSink, AutoCloseable {
     private static final int WAITING_LINES_MAX = 16_384;
 
     private static final long FILE_BYTES_MAX = 100L << 20;
-    private static final int OLD_FILES = 9;
 
     /** It must not be rotated, and cannot be opened if it is a socket, as under systemd. */
     private static final Path STANDARD_OUTPUT = Path.of("/dev/stdout");
 
     private final ContextBase context = new ContextBase();
     private final AsyncAppenderBase<Runnable> queue = new AsyncAppenderBase<>();
-    private final OutputStreamAppender<String> output;
+    private final Optional<AuditFile> files;
+    private final Consumer<String> output;
     private volatile Thread writer;
 
     AuditOutput(Path file) throws ConfigException {
@@ -45,18 +37,8 @@ final class AuditOutput implements AuditSink, AutoCloseable {
     }
 
     AuditOutput(Path file, long fileBytesMax) throws ConfigException {
-        output = file.equals(STANDARD_OUTPUT) ? new ConsoleAppender<>() : rolling(file, fileBytesMax);
-        output.setContext(context);
-        output.setEncoder(new EchoEncoder<>());
-        output.start();
-        if (!output.isStarted()) {
-            throw new ConfigException("security.audit.file=" + file + " cannot be written");
-        }
-        context.getStatusManager().add((StatusListener) status -> {
-            if (status.getLevel() == Status.ERROR) {
-                LoggerFactory.getLogger(AuditOutput.class).error("the audit log loses lines: {}", status);
-            }
-        });
+        files = file.equals(STANDARD_OUTPUT) ? Optional.empty() : Optional.of(open(file, fileBytesMax));
+        output = files.<Consumer<String>>map(open -> open::write).orElseGet(this::console);
         queue.setContext(context);
         queue.setQueueSize(WAITING_LINES_MAX);
         Steps steps = new Steps();
@@ -77,49 +59,34 @@ final class AuditOutput implements AuditSink, AutoCloseable {
         @Override
         public void stop() {
             super.stop();
-            output.stop();
+            files.ifPresent(AuditFile::flush);
+            files.ifPresent(AuditFile::close);
         }
     }
 
-    private OutputStreamAppender<String> rolling(Path file, long fileBytesMax) {
-        RollingFileAppender<String> files = new RollingFileAppender<>();
-        files.setContext(context);
-        files.setFile(file.toString());
-        NumberedFiles names = new NumberedFiles(file);
-        names.setContext(context);
-        names.setParent(files);
-        names.start();
-        SizeBasedTriggeringPolicy<String> size = new SizeBasedTriggeringPolicy<>();
-        size.setContext(context);
-        size.setMaxFileSize(new FileSize(fileBytesMax));
-        // By default the size is looked at once a minute, in which a flood could write any amount.
-        size.setCheckIncrement(new Duration(0));
-        size.start();
-        files.setRollingPolicy(names);
-        files.setTriggeringPolicy(size);
-        return files;
+    private static AuditFile open(Path file, long fileBytesMax) throws ConfigException {
+        try {
+            return new AuditFile(
+                    file,
+                    fileBytesMax,
+                    line -> LoggerFactory.getLogger(AuditOutput.class).error("audit: {}", line));
+        } catch (IOException failed) {
+            throw new ConfigException("security.audit.file=" + file + " cannot be written: " + failed.getMessage());
+        }
     }
 
-    /** Logback's own policy reads the path as a pattern, and fails in a directory with a percent sign in its name. */
-    private static final class NumberedFiles extends RollingPolicyBase {
-        private final Path file;
+    private Consumer<String> console() {
+        ConsoleAppender<String> console = new ConsoleAppender<>();
+        console.setContext(context);
+        console.setEncoder(new EchoEncoder<>());
+        console.start();
+        return console::doAppend;
+    }
 
-        NumberedFiles(Path file) {
-            this.file = file;
-        }
-
-        @Override
-        public String getActiveFileName() {
-            return file.toString();
-        }
-
-        @Override
-        public void rollover() {
-            try {
-                OutputRotation.shift(file, file, OLD_FILES);
-            } catch (IOException failed) {
-                throw new RolloverFailure("cannot rotate " + file, failed);
-            }
+    /** Tries again to write the lines that a full or broken disk has refused. */
+    void retry() {
+        if (queue.getRemainingCapacity() > WAITING_LINES_MAX / 2) {
+            files.ifPresent(open -> queue.doAppend(open::flush));
         }
     }
 
@@ -127,9 +94,9 @@ final class AuditOutput implements AuditSink, AutoCloseable {
     public void write(String line) {
         if (Thread.currentThread().equals(writer)) {
             // A stage of whenWritten runs on the queue's own thread, which must not wait for room in the queue.
-            output.doAppend(line);
+            output.accept(line);
         } else {
-            queue.doAppend(() -> output.doAppend(line));
+            queue.doAppend(() -> output.accept(line));
         }
     }
 

@@ -51,6 +51,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -127,7 +128,9 @@ public final class NodeSecurity implements AutoCloseable {
                 CompletableFuture.delayedExecutor(
                         connections.failedSignInDelay().toMillis(), TimeUnit.MILLISECONDS, Runnable::run));
         sasl = new NodeSasl(config, logins, passwordWorker);
-        tls = certificates.isPresent() ? Optional.of(new BrokerTls(certificates.get(), logins)) : Optional.empty();
+        tls = certificates.isPresent()
+                ? Optional.of(new BrokerTls(certificates.get(), logins, security.tls()))
+                : Optional.empty();
         ConnectionAdmission admission = new ConnectionAdmission(
                 connections,
                 OpenFileLimit.connectionLimits(
@@ -148,6 +151,12 @@ public final class NodeSecurity implements AutoCloseable {
                     config.security().subjectNames(),
                     image,
                     Clock.SYSTEM);
+            String algorithm = read.content().own().orElseThrow().key().getAlgorithm();
+            if (!config.security().tls().fits(algorithm)) {
+                throw new ConfigException(
+                        "ssl.cipher.suites has no suite that fits ssl.enabled.protocols and this broker's " + algorithm
+                                + " key");
+            }
             read.adviceOnNames()
                     .ifPresent(advice ->
                             LoggerFactory.getLogger(NodeSecurity.class).warn("{}", advice));
@@ -172,6 +181,7 @@ public final class NodeSecurity implements AutoCloseable {
 
     private void look(BrokerMetrics metrics) {
         gatekeeper.tidy();
+        auditOutput.ifPresent(AuditOutput::retry);
         sasl.look(metrics, fileWorker);
         certificates.ifPresent(own -> fileWorker.execute(own::look));
         certificates.ifPresent(own -> meter(own.users(), metrics));
@@ -260,11 +270,22 @@ public final class NodeSecurity implements AutoCloseable {
 
     public QuorumConfig guarding(QuorumConfig quorum) {
         return certificates
-                .map(own -> quorum.securedBy(new Voters(own, mode == SecurityMode.REQUIRED, plaintextPeers)))
+                .map(own -> quorum.securedBy(new Voters(
+                        own,
+                        mode == SecurityMode.REQUIRED,
+                        plaintextPeers,
+                        config.security().tls().versions(),
+                        config.security().tls().suites())))
                 .orElse(quorum);
     }
 
-    private record Voters(BrokerCertificates certificates, boolean dialsTls, PlaintextPeers peers) implements VoterTls {
+    private record Voters(
+            BrokerCertificates certificates,
+            boolean dialsTls,
+            PlaintextPeers peers,
+            List<String> versions,
+            List<String> suites)
+            implements VoterTls {
         @Override
         public KeyManager keyManager() {
             return new LiveKeys(certificates::content);

@@ -40,6 +40,7 @@ import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.broker.service.DeletionGuard;
 import io.lograft.broker.service.DirectoryOperations;
 import io.lograft.broker.service.RemoteStorageGuard;
+import io.lograft.broker.service.SettingLimits;
 import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.service.SpreadingSubmitter;
 import io.lograft.broker.service.TimedSubmitter;
@@ -109,7 +110,8 @@ public final class NodeServices {
                     topicCommands(),
                     config.topics(),
                     session::image,
-                    config.remote().newTopicSettings());
+                    config.remote().newTopicSettings(),
+                    SettingLimits.OnExcess.of(settings));
         }
 
         public DeadLetterTopics deadLetterTopics() {

@@ -64,8 +64,10 @@ public record SharedServices(
             Supplier<SchemaValidation> schemas,
             BiPredicate<String, String> mayRead) {
         BrokerSession session = parts.session();
-        LeadershipBarrier barrier = () -> session.barrier().thenAccept(index -> {});
+
         NodeState state = NodeState.of(parts.config(), session);
+        LeadershipBarrier barrier = new WitnessedBarrier(
+                () -> session.barrier().thenAccept(index -> {}), state, WitnessedBarrier.over(parts.peers()));
         LeaderOffsets offsets = new LeaderOffsets(
                 parts.registry(),
                 parts.facts(),

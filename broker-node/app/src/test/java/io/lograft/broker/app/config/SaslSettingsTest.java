@@ -162,8 +162,7 @@ final class SaslSettingsTest {
             principal.builder.class=com.shop.Names      | there are no plug-ins
             listener.name.outside.plain.sasl.server.callback.handler.class=com.shop.Ldap | there are no plug-ins
             listener.name.outside.ssl.client.auth=required | a password, token or ticket is enough
-            ssl.enabled.protocols=TLSv1.3               | accepts TLSv1.2 and TLSv1.3
-            listener.name.outside.ssl.cipher.suites=TLS_AES_256_GCM_SHA384 | cannot be chosen
+            listener.name.outside.ssl.cipher.suites=TLS_AES_256_GCM_SHA384 | set ssl.cipher.suites instead
             security.providers=com.shop.Fips            | there are no plug-ins
             ssl.engine.factory.class=com.shop.Engines   | there are no plug-ins
             sasl.oauthbearer.jwt.validator.class=com.shop.Scopes | there are no plug-ins

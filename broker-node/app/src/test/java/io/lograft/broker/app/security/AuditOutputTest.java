@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,5 +41,23 @@ class AuditOutputTest {
         assertThat(directory.toFile().list()).hasSize(10);
         assertThat(Files.readAllLines(directory.resolve("audit.jsonl"))).containsExactly("line 29");
         assertThat(Files.readAllLines(directory.resolve("audit.jsonl.9"))).containsExactly("line 20");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void linesOutlastAFullDisk(@TempDir Path directory) throws Exception {
+        Path file = Files.createSymbolicLink(directory.resolve("audit.jsonl"), Path.of("/dev/full"));
+        List<String> logged = new ArrayList<>();
+        try (AuditFile output = new AuditFile(file, 1_000, logged::add)) {
+            output.write("one");
+            output.flush();
+            output.write("two");
+            Files.delete(file);
+            output.flush();
+            output.write("three");
+        }
+
+        assertThat(logged).containsExactly("one", "two");
+        assertThat(Files.readAllLines(file)).containsExactly("one", "two", "three");
     }
 }

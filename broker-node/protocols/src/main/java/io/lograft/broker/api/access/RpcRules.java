@@ -257,6 +257,7 @@ final class RpcRules {
         users(BalanceServiceGrpc.getSetMaintenanceMethod()).onCluster(ALTER);
         users(BalanceServiceGrpc.getRetireBrokerMethod()).onCluster(ALTER);
         users(AdminServiceGrpc.getDrainBrokerMethod()).onCluster(ALTER);
+        users(AdminServiceGrpc.getUndrainBrokerMethod()).onCluster(ALTER);
         users(AdminServiceGrpc.getForgetBrokerMethod()).onCluster(ALTER);
         users(AdminServiceGrpc.getAddVoterMethod()).onCluster(ALTER);
         users(AdminServiceGrpc.getRemoveVoterMethod()).onCluster(ALTER);

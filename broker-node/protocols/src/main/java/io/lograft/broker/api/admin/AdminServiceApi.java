@@ -46,6 +46,8 @@ import io.lograft.proto.v1.ReassignPartitionsResponse;
 import io.lograft.proto.v1.RemoveVoterRequest;
 import io.lograft.proto.v1.TopicResult;
 import io.lograft.proto.v1.TransferMetadataLeadershipRequest;
+import io.lograft.proto.v1.UndrainBrokerRequest;
+import io.lograft.proto.v1.UndrainBrokerResponse;
 import io.lograft.wire.WireBytes;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -63,6 +65,8 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
         void electLeaders(ElectLeadersRequest request, StreamObserver<ElectLeadersResponse> client);
 
         void drainBroker(DrainBrokerRequest request, StreamObserver<DrainBrokerResponse> client);
+
+        void undrainBroker(UndrainBrokerRequest request, StreamObserver<UndrainBrokerResponse> client);
 
         void forgetBroker(ForgetBrokerRequest request, StreamObserver<ForgetBrokerResponse> client);
 
@@ -226,6 +230,11 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
     @Override
     public void drainBroker(DrainBrokerRequest request, StreamObserver<DrainBrokerResponse> client) {
         leadership.drainBroker(request, client);
+    }
+
+    @Override
+    public void undrainBroker(UndrainBrokerRequest request, StreamObserver<UndrainBrokerResponse> client) {
+        leadership.undrainBroker(request, client);
     }
 
     @Override

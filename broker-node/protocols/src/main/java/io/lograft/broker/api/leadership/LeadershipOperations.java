@@ -12,7 +12,6 @@ import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -30,6 +29,8 @@ import io.lograft.proto.v1.ElectLeadersResponse;
 import io.lograft.proto.v1.ElectionResult;
 import io.lograft.proto.v1.ForgetBrokerRequest;
 import io.lograft.proto.v1.ForgetBrokerResponse;
+import io.lograft.proto.v1.UndrainBrokerRequest;
+import io.lograft.proto.v1.UndrainBrokerResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -113,6 +114,19 @@ public final class LeadershipOperations implements AdminServiceApi.Leadership {
                 controller.submit(new MetadataCommand.DrainBroker(ref, true)).thenApply(reply -> drained(ref, reply)));
     }
 
+    @Override
+    public void undrainBroker(UndrainBrokerRequest request, StreamObserver<UndrainBrokerResponse> client) {
+        broker(request.getBrokerId())
+                .ifPresentOrElse(
+                        broker -> Responder.answerLater(
+                                client,
+                                controller
+                                        .submit(new MetadataCommand.UndrainBroker(broker.ref()))
+                                        .thenApply(reply -> Responder.unlessRefused(
+                                                reply, UndrainBrokerResponse.getDefaultInstance()))),
+                        () -> client.onError(PeerCalls.unknown(request.getBrokerId())));
+    }
+
     private DrainBrokerResponse drained(BrokerRef ref, CommandReply reply) {
         Responder.check(reply);
         ClusterImage image = state.image();
@@ -143,35 +157,9 @@ public final class LeadershipOperations implements AdminServiceApi.Leadership {
 
     @Override
     public void forgetBroker(ForgetBrokerRequest request, StreamObserver<ForgetBrokerResponse> client) {
-        Optional<BrokerImage> broker = broker(request.getBrokerId());
-        if (broker.isEmpty()) {
-            client.onError(PeerCalls.unknown(request.getBrokerId()));
-            return;
-        }
-        if (state.image().metadataVersion() < MetadataVersion.FORGETS_BROKERS) {
-            // Voters of an earlier build would stop at the command.
-            Responder.refuse(
-                    client,
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "a broker can be forgotten once all voters and live brokers run this build of Lograft,"
-                            + " and after lograft metadata upgrade");
-            return;
-        }
-        BrokerRef ref = broker.get().ref();
-        if (state.voters().contains(ref.id())) {
-            Responder.refuse(
-                    client,
-                    ErrorCode.UNSAFE_CHANGE,
-                    "broker " + ref.id()
-                            + " votes in the metadata quorum: remove it there first (metadata remove-voter " + ref.id()
-                            + ")");
-            return;
-        }
-        LOG.info("forgetting broker {} at an operator's request", ref);
         Responder.answerLater(
                 client,
-                controller
-                        .submit(new MetadataCommand.ForgetBroker(ref))
+                changes.forgetBroker(request.getBrokerId())
                         .thenApply(reply -> Responder.unlessRefused(reply, ForgetBrokerResponse.getDefaultInstance())));
     }
 
@@ -206,6 +194,6 @@ public final class LeadershipOperations implements AdminServiceApi.Leadership {
                     ? "it was drained before its session ended: it shut down cleanly"
                     : "its session broke or timed out: the process died, hangs or is unreachable";
         }
-        return broker.draining() ? "drained, by an operator or by its own shutdown; a restart ends the drain" : "";
+        return broker.draining() ? "drained, by an operator or by its own shutdown" : "";
     }
 }

@@ -11,6 +11,7 @@ import io.lograft.broker.service.offset.OffsetQuestion;
 import io.lograft.broker.service.offset.OffsetQuestion.Position;
 import io.lograft.broker.transport.Callers;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Isolation;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.LogState;
 import io.lograft.proto.v1.OffsetAnswer;
@@ -66,6 +67,7 @@ public final class OffsetQueries implements PartitionOffsets {
                         .setTimestampMs(found.timestampMs())
                         .setLeaderEpoch(found.leaderEpoch())
                         .setAgeMs(found.ageMs())
+                        .setHeldCount(heldCount(query))
                         .setSequence(found.sequence())
                         .build();
             case OffsetFinding.Refused refused ->
@@ -74,6 +76,15 @@ public final class OffsetQueries implements PartitionOffsets {
                         .setLeaderHint(facts.hint(refused.leader(), refused.leaderEpoch()))
                         .build();
         };
+    }
+
+    private long heldCount(OffsetQuery query) {
+        if (!query.hasLatest() || WireIsolation.of(query.getIsolation()) != Isolation.COMMITTED) {
+            return 0;
+        }
+        return replicas.leader(new PartitionId(WireBytes.topicId(query.getTopicId()), query.getPartition()))
+                .map(leader -> leader.highWatermark() - leader.lastStableOffset())
+                .orElse(0L);
     }
 
     private static CompletableFuture<OffsetAnswer> refused(OffsetQuery query, String why) {

@@ -38,8 +38,11 @@ public record LeaderQuestions(ClusterState state, PartitionOffsets own, PeerCall
     private static final int PORTION = 500;
 
     @Override
-    public Map<PartitionId, Long> ends(Set<PartitionId> partitions) {
-        return ends(partitions, LeaderQuestions::query);
+    public Map<PartitionId, GroupLags.Ends> ends(Set<PartitionId> partitions) {
+        return ends(
+                partitions,
+                end -> new GroupLags.Ends(end.getOffset(), end.getOffset() + end.getHeldCount()),
+                LeaderQuestions::query);
     }
 
     /**
@@ -50,6 +53,7 @@ public record LeaderQuestions(ClusterState state, PartitionOffsets own, PeerCall
         ClusterImage image = state.image();
         return ends(
                 partitions,
+                OffsetAnswer::getOffset,
                 partition -> query(partition)
                         .setIsolation(IsolationLevel.ISOLATION_LEVEL_UNCOMMITTED)
                         .setCurrentLeaderEpoch(image.partition(partition)
@@ -57,14 +61,16 @@ public record LeaderQuestions(ClusterState state, PartitionOffsets own, PeerCall
                                 .orElse(0)));
     }
 
-    private Map<PartitionId, Long> ends(
-            Set<PartitionId> partitions, Function<PartitionId, OffsetQuery.Builder> queryOf) {
-        Map<PartitionId, Long> ends = new HashMap<>();
+    private <T> Map<PartitionId, T> ends(
+            Set<PartitionId> partitions,
+            Function<OffsetAnswer, T> valueOf,
+            Function<PartitionId, OffsetQuery.Builder> queryOf) {
+        Map<PartitionId, T> ends = new HashMap<>();
         ask(
                         partitions,
                         partition -> partition,
                         partition -> queryOf.apply(partition).setLatest(true).build())
-                .forEach((partition, answer) -> ends.put(partition, answer.getOffset()));
+                .forEach((partition, answer) -> ends.put(partition, valueOf.apply(answer)));
         return ends;
     }
 

@@ -11,6 +11,7 @@ import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.broker.service.LocalReplicas;
 import io.lograft.broker.service.RuntimeChanges;
+import io.lograft.broker.service.SettingLimits;
 import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.transport.Callers;
 import io.lograft.broker.transport.PeerCalls;
@@ -203,7 +204,7 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
                 : SettingsOwner.ALL_BROKERS;
         Responder.answerLater(
                 client,
-                new RuntimeChanges(controller)
+                new RuntimeChanges(controller, SettingLimits.OnExcess.of(known.settings()))
                         .alter(owner, request.getSetMap(), request.getRemoveList(), false)
                         .thenApply(reply ->
                                 Responder.unlessRefused(reply, AlterBrokerSettingsResponse.getDefaultInstance())));

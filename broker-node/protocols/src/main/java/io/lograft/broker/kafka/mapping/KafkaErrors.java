@@ -204,6 +204,7 @@ public final class KafkaErrors {
                     ErrorCode.INVALID_SESSION_TIMEOUT,
                     ErrorCode.INVALID_GROUP_ID,
                     ErrorCode.INVALID_TOPIC_NAME),
+            rule(ApiKeys.UNREGISTER_BROKER, Errors.BROKER_ID_NOT_REGISTERED, ErrorCode.UNKNOWN_BROKER),
             // Java asks another broker then.
             new Rule(Set.of(DESCRIBE_QUORUM), Errors.NOT_CONTROLLER, transientOr()),
             // Every broker forwards to the controller, so a client has no other broker to look for.

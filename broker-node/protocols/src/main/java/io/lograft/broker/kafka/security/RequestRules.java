@@ -104,7 +104,8 @@ public record RequestRules(Call call) {
                     LIST_PARTITION_REASSIGNMENTS,
                     DESCRIBE_ACLS,
                     DESCRIBE_USER_SCRAM_CREDENTIALS -> demand(DESCRIBE, Resource.CLUSTER);
-            case ELECT_LEADERS, ALTER_PARTITION_REASSIGNMENTS, ALTER_REPLICA_LOG_DIRS -> demandChange(ALTER);
+            case ELECT_LEADERS, ALTER_PARTITION_REASSIGNMENTS, ALTER_REPLICA_LOG_DIRS, UNREGISTER_BROKER ->
+                demandChange(ALTER);
             case CREATE_ACLS, DELETE_ACLS, ALTER_USER_SCRAM_CREDENTIALS -> demand(ALTER_ACCESS, Resource.CLUSTER);
             case DESCRIBE_CLIENT_QUOTAS, LIST_CONFIG_RESOURCES -> demand(DESCRIBE_CONFIGS, Resource.CLUSTER);
             case ALTER_CLIENT_QUOTAS -> demand(ALTER_CONFIGS, Resource.CLUSTER);

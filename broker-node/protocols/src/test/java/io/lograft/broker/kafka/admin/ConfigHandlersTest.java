@@ -2,14 +2,18 @@ package io.lograft.broker.kafka.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.api.ClusterFixture;
 import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.broker.kafka.ServedBroker;
 import io.lograft.broker.kafka.mapping.KafkaFields;
 import io.lograft.broker.service.DeletionGuard;
+import io.lograft.broker.service.SettingLimits;
+import io.lograft.broker.service.TopicChanges;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.BrokerId;
@@ -176,6 +180,27 @@ final class ConfigHandlersTest {
         assertThat(described(TOPIC, "orders", "cleanup.policy")).isEqualTo(" of 1, delete of 5");
         assertThat(alter(TOPIC, "orders", SET, "cleanup.policy", null)).isEqualTo(Errors.NONE);
         assertThat(described(TOPIC, "orders", "cleanup.policy")).isEqualTo("delete of 5");
+    }
+
+    @Test
+    void removingAnUnknownSettingDoesNothing() {
+        assertThat(alter(TOPIC, "orders", DELETE, "message.format.gone", null)).isEqualTo(Errors.NONE);
+        assertThat(alter(BROKER, "1", DELETE, "message.format.gone", null)).isEqualTo(Errors.NONE);
+        assertThat(alter(GROUP, "g", DELETE, "message.format.gone", null)).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void aBrokerCanLowerABatchSizeInsteadOfRefusingIt() {
+        ClusterFixture cluster = new ClusterFixture();
+        TopicChanges changes = new TopicChanges(
+                cluster, TopicDefaults.STANDARD, cluster::image, Map.of(), SettingLimits.OnExcess.LOWER);
+
+        assertThat(changes.create("events", 1, 1, Map.of("max.message.bytes", "50000000"), false)
+                        .join()
+                        .message())
+                .isEmpty();
+        assertThat(cluster.image().topic("events").orElseThrow().configs())
+                .containsEntry("max.message.bytes", "16773120");
     }
 
     @Test

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.kafka.ServedBroker;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataVersion;
 import java.util.List;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
@@ -18,6 +20,8 @@ import org.apache.kafka.common.message.ElectLeadersResponseData.PartitionResult;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.OngoingPartitionReassignment;
+import org.apache.kafka.common.message.UnregisterBrokerRequestData;
+import org.apache.kafka.common.message.UnregisterBrokerResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
@@ -50,6 +54,17 @@ final class PartitionHandlersTest {
         assertThat(codes(reassign(true, cancelled))).containsExactly(Errors.NONE);
         assertThat(moves()).isEmpty();
         assertThat(codes(reassign(true, cancelled))).containsExactly(Errors.NO_REASSIGNMENT_IN_PROGRESS);
+    }
+
+    @Test
+    void neitherAnUnknownNorALiveBrokerIsUnregistered() {
+        broker.metadata().submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
+
+        assertThat(List.of(9, OTHER))
+                .map(id -> (UnregisterBrokerResponseData)
+                        broker.ask(ApiKeys.UNREGISTER_BROKER, new UnregisterBrokerRequestData().setBrokerId(id)))
+                .map(response -> Errors.forCode(response.errorCode()))
+                .containsExactly(Errors.BROKER_ID_NOT_REGISTERED, Errors.POLICY_VIOLATION);
     }
 
     @Test

@@ -261,7 +261,10 @@ public final class SessionCore {
         if (own.draining() && Departure.isDone(image, self)) {
             aim = Aim.STOP;
             effects.add(new SessionEffect.Drained());
-        } else if (!own.draining() && (isDrainOverdue || !Departure.isTooSoon(image, self))) {
+        } else if (own.draining()) {
+            // If an operator ends the drain, a stopping broker asks again.
+            isRequestSent = false;
+        } else if (isDrainOverdue || !Departure.isTooSoon(image, self)) {
             sendOnce(new SessionEffect.SendDrain(), effects);
         }
     }

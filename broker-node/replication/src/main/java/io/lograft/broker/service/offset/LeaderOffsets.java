@@ -183,7 +183,7 @@ public final class LeaderOffsets {
      * that this broker has no replica any more, and the replica's loop may not have seen it yet.
      */
     private CompletableFuture<FetchVerdict> confirmed(PartitionRuntime partition, Judge judge) {
-        return barrier.pass()
+        return barrier.pass(partition.id())
                 .thenCompose(passed -> judged(partition, judge))
                 .thenApply(verdict -> {
                     Leaderships.Absence known = leaderships.absence(partition.id());

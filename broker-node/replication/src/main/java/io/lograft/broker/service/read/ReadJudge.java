@@ -50,7 +50,7 @@ public final class ReadJudge {
             if (!isForeign && !isAboveTheEnd(verdict, place)) {
                 return CompletableFuture.completedFuture(verdict);
             }
-            return barrier.pass()
+            return barrier.pass(partition.id())
                     .thenCompose(passed ->
                             question.ask(partition, isForeign ? withoutEpoch(partition, place, verdict) : place))
                     .thenApply(again -> confirmed(partition, place, again))

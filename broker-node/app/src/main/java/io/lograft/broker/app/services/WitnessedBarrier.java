@@ -1,0 +1,83 @@
+package io.lograft.broker.app.services;
+
+import io.lograft.broker.concurrent.Futures;
+import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.service.LeadershipBarrier;
+import io.lograft.broker.transport.Destination;
+import io.lograft.broker.transport.PeerCalls;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.ListOffsetsRequest;
+import io.lograft.proto.v1.MetadataServiceGrpc;
+import io.lograft.proto.v1.OffsetQuery;
+import io.lograft.wire.WireBytes;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Confirms a leadership while there is no controller, by asking the partition's other replicas. A successor would be one
+ * of them, and would know its own epoch before it commits anything. Safe for use by several threads.
+ */
+record WitnessedBarrier(LeadershipBarrier controller, ClusterState state, Witnesses witnesses)
+        implements LeadershipBarrier {
+    /** Tells the leader epoch that a broker knows for a partition, or -1. */
+    interface Witnesses {
+        CompletableFuture<Integer> epochAt(BrokerId broker, PartitionId partition);
+    }
+
+    /** A follower names the epoch when it refuses a question for the leader. */
+    static Witnesses over(PeerCalls peers) {
+        return (broker, partition) -> {
+            OffsetQuery.Builder query = OffsetQuery.newBuilder()
+                    .setTopicId(WireBytes.topicId(partition.topic()))
+                    .setPartition(partition.partition())
+                    .setCurrentLeaderEpoch(-1)
+                    .setEarliest(true);
+            return peers.askAsBroker(
+                            new Destination.Found(broker),
+                            MetadataServiceGrpc.getListOffsetsMethod(),
+                            ListOffsetsRequest.newBuilder().addQueries(query).build(),
+                            PeerCalls.ANSWER_MS_MAX)
+                    .thenApply(response -> response.getAnswers(0).getLeaderHint())
+                    .thenApply(hint -> hint.hasLeader() ? hint.getLeaderEpoch() : -1);
+        };
+    }
+
+    @Override
+    public CompletableFuture<Void> pass() {
+        return controller.pass();
+    }
+
+    @Override
+    public CompletableFuture<Void> pass(PartitionId id) {
+        ClusterImage image = state.image();
+        PartitionImage led = image.partition(id)
+                .filter(partition -> partition.isLedBy(state.self()))
+                .orElse(null);
+        if (led == null || state.controller().isPresent()) {
+            return pass();
+        }
+        List<CompletableFuture<Integer>> epochs = led.replicaIds().stream()
+                .filter(broker -> !broker.equals(state.self()) && maySucceed(image, led, broker))
+                .map(broker -> witnesses.epochAt(broker, id).exceptionally(silent -> -1))
+                .toList();
+        // A controller may appear while a replica is silent, so the first confirmation counts.
+        CompletableFuture<Void> byController = pass();
+        CompletableFuture<Void> passed = Futures.all(epochs)
+                .thenCompose(all -> all.stream().allMatch(epoch -> epoch == led.leaderEpoch())
+                        ? CompletableFuture.completedFuture(null)
+                        : byController);
+        var unused = byController.thenAccept(passed::complete);
+        return passed;
+    }
+
+    /** Any other replica could join the in-sync set only by a proposal of this leader, which takes it for fenced. */
+    private static boolean maySucceed(ClusterImage image, PartitionImage partition, BrokerId broker) {
+        return partition.isr().contains(broker)
+                || partition.eligible().contains(broker)
+                || image.broker(broker).filter(BrokerImage::isLive).isPresent();
+    }
+}

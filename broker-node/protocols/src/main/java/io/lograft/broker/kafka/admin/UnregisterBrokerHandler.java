@@ -1,0 +1,20 @@
+package io.lograft.broker.kafka.admin;
+
+import io.lograft.broker.kafka.connection.Call;
+import io.lograft.broker.kafka.connection.RequestHandler;
+import io.lograft.broker.kafka.mapping.KafkaErrors;
+import io.lograft.broker.service.PartitionChanges;
+import org.apache.kafka.common.message.UnregisterBrokerRequestData;
+import org.apache.kafka.common.message.UnregisterBrokerResponseData;
+
+/** Kafka's request for {@code broker forget}. */
+public record UnregisterBrokerHandler(PartitionChanges changes) implements RequestHandler {
+    @Override
+    public void handle(Call call) {
+        UnregisterBrokerRequestData request = call.request();
+        call.answerWith(changes.forgetBroker(request.brokerId())
+                .thenApply(reply -> new UnregisterBrokerResponseData()
+                        .setErrorCode(KafkaErrors.code(call.api(), reply.error()))
+                        .setErrorMessage(reply.isOk() ? null : reply.message())));
+    }
+}
