@@ -80,7 +80,10 @@ public final class GroupLags {
                         long held = Math.max(0, end.highWatermark() - Math.max(end.stable(), next.offset()));
                         lags.merge(
                                 spot.partition().topic(),
-new Lag(image.gapsOf(spot.partition()).countBetween(next.offset(), end.stable()), next.ageMs(), held),
+                                new Lag(
+                                        image.gapsOf(spot.partition()).countBetween(next.offset(), end.stable()),
+                                        next.ageMs(),
+                                        held),
                                 Lag::plus);
                     });
             lags.forEach((id, lag) -> image.topic(id)

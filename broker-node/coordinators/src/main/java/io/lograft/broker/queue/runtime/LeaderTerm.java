@@ -160,7 +160,8 @@ final class LeaderTerm {
         long sinceMs = log.timestampAt(start);
         log.close();
         long ageMs = sinceMs < 0 ? 0 : Math.max(0, time.wallMs() - sinceMs);
-        return Optional.of(new QueueStatus(-1, end, end - start, 0, 0, 0, 0, 0, 0, 0, ageMs, "", 0));
+        return Optional.of(
+                new QueueStatus(-1, end, log.gaps().countBetween(start, end), 0, 0, 0, 0, 0, 0, 0, ageMs, "", 0));
     }
 
     void failed(ErrorCode code, String message) {
