@@ -8,6 +8,7 @@ import io.lograft.broker.api.remote.PointPeers;
 import io.lograft.broker.api.restore.RestoreServiceApi;
 import io.lograft.broker.app.config.RemoteConfig;
 import io.lograft.broker.app.remote.RemoteStorage;
+import io.lograft.broker.app.remote.SchemaBackups;
 import io.lograft.broker.app.services.NodeServices;
 import io.lograft.broker.app.services.SharedServices;
 import io.lograft.broker.concurrent.EventLoop;
@@ -19,28 +20,19 @@ import io.lograft.broker.remote.backup.Backups;
 import io.lograft.broker.remote.backup.LedParts;
 import io.lograft.broker.remote.backup.RestorePoints;
 import io.lograft.broker.remote.backup.SchemaSeries;
-import io.lograft.broker.remote.format.SchemasBackup;
 import io.lograft.broker.remote.legacy.ShardBackups;
 import io.lograft.broker.remote.point.PointObstacle;
 import io.lograft.broker.remote.restore.BucketReader;
 import io.lograft.broker.remote.restore.ClusterRestore;
 import io.lograft.broker.remote.restore.OffsetDelivery;
 import io.lograft.broker.remote.restore.RestoreContext;
-import io.lograft.broker.remote.restore.RestoreException;
 import io.lograft.broker.remote.restore.TakenOverKeys;
 import io.lograft.broker.remote.restore.TopicRestore;
-import io.lograft.broker.schema.registry.RegistryException;
 import io.lograft.broker.schema.registry.RegistryImage;
-import io.lograft.broker.schema.registry.SchemaIdJump;
-import io.lograft.broker.schema.store.RegistryCodec;
 import io.lograft.broker.schema.store.SchemaStore;
 import io.lograft.broker.service.AccessChanges;
-import io.lograft.model.ErrorCode;
-import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -65,11 +57,8 @@ record NodeRestores(
 
         // A read waits while the registry has no leader, and must not hold up the other backups.
         Executor reader = threads.workers("backup-schemas", 1);
-        SchemaSeries<RegistryImage> registry = new SchemaSeries<>(
-                context,
-                () -> Optional.of(schemas.image()).filter(image -> !image.equals(RegistryImage.EMPTY)),
-                () -> CompletableFuture.supplyAsync(schemas::current, reader),
-                image -> new SchemasBackup(image.schemaCount(), ByteBuffer.wrap(RegistryCodec.snapshotOf(image))));
+        SchemaSeries<RegistryImage> registry = SchemaBackups.series(
+                context, schemas::image, () -> CompletableFuture.supplyAsync(schemas::current, reader));
         Backups backups = new Backups(
                 context,
                 new RestorePoints.PointSources(parts.session()::barrier, new PointPeers(parts.peers())::ask, registry),
@@ -131,7 +120,8 @@ record NodeRestores(
                 config.url(),
                 parts.config().storage().log().cleanup(),
                 new OffsetDelivery(shared.shareGroups(), parts.peers(), context),
-                (saved, jumpCount) -> CompletableFuture.runAsync(() -> restore(saved, jumpCount), work));
+                (saved, jumpCount) -> CompletableFuture.runAsync(
+                        () -> SchemaBackups.restore(saved, jumpCount, schemas::change), work));
         if (config.url().isPresent()) {
             keepSweeping(context, config);
             loop.scheduleEvery(
@@ -139,20 +129,6 @@ record NodeRestores(
         }
         return new RestoreServiceApi(
                 new TopicRestore(context), cluster, new AccessChanges(parts.session()::submit), parts.topicCommands());
-    }
-
-    private void restore(SchemasBackup saved, int jumpCount) {
-        try {
-            if (saved.content().hasRemaining()) {
-                RegistryCodec.partsOf(saved.content()).forEach(part -> schemas.change(part::decide));
-            }
-            if (jumpCount > 0) {
-                schemas.change(SchemaIdJump.after(RegistryCodec.imageOf(saved.content()), jumpCount)::decide);
-            }
-        } catch (RegistryException | IOException refused) {
-            throw new RestoreException(
-                    ErrorCode.RESTORE_FAILED, "the schemas are not restored: " + refused.getMessage());
-        }
     }
 
     /** The source's backups stay at least until this cluster has saved its own offsets. */

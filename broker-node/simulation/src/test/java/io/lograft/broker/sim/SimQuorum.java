@@ -126,7 +126,7 @@ public final class SimQuorum {
         return true;
     }
 
-    Optional<SimProcess> controller() {
+    public Optional<SimProcess> controller() {
         return Optional.ofNullable(current);
     }
 

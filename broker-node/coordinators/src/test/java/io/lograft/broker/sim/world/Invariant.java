@@ -118,6 +118,12 @@ public enum Invariant {
     // ---- restores
     /** A restore brings back each topic of the backup, and each partition up to its last upload. */
     UPLOADS_RESTORED,
+    /** A cluster's restore brings back all that was acknowledged before an operator's restore point. */
+    POINT_RESTORED,
+    /** Each restored input has an output, or gets one again, without an operator's help. */
+    NO_INPUT_SKIPPED_AFTER_RESTORE,
+    /** No schema id is given to two schemas, in any cluster. */
+    SCHEMA_IDS_UNIQUE,
     /** A deleted topic keeps its replicas until each acknowledged record is uploaded, and its restore rewinds nobody. */
     DELETION_LOSES_NOTHING,
     /** A restore that is repeated after each failure comes to an end. */

@@ -91,7 +91,8 @@ public final class PointDraft {
                 yield Step.STARTS;
             }
             case STARTS -> {
-                image.topics().forEach(topic -> await(topic, Cause.LEADER));
+                // A sealed topic may be restored, so the point waits until it has uploaded its tail and is gone.
+                image.hostedTopics().forEach(topic -> await(topic, Cause.LEADER));
                 yield Step.ENDS;
             }
             case ENDS -> {
@@ -122,7 +123,7 @@ public final class PointDraft {
     }
 
     private boolean uploads(PartitionId id) {
-        return image.topic(id.topic()).filter(PointDraft::uploads).isPresent();
+        return image.hostedTopic(id.topic()).filter(PointDraft::uploads).isPresent();
     }
 
     /** True if a restore point has the topic's records. */
@@ -174,8 +175,7 @@ public final class PointDraft {
     /** Empty if it can advance. */
     public Optional<PointObstacle> obstacle() {
         SortedMap<Cause, List<String>> names = new TreeMap<>();
-        open.forEach((id, cause) -> names.computeIfAbsent(
-                        led(id).isEmpty() ? Cause.LEADER : cause, first -> new ArrayList<>())
+        open.forEach((id, cause) -> names.computeIfAbsent(causeAt(id, cause), first -> new ArrayList<>())
                 .add(image.nameOf(id)));
         return Optional.ofNullable(names.firstEntry()).map(first -> {
             String trouble = switch (first.getKey()) {
@@ -186,6 +186,15 @@ public final class PointDraft {
             };
             return new PointObstacle(first.getKey(), trouble + Amount.some(first.getValue()));
         });
+    }
+
+    private Cause causeAt(PartitionId id, Cause answered) {
+        if (led(id).isPresent()) {
+            return answered;
+        }
+        boolean isSealedAndLed =
+                image.hostedPartition(id).filter(PartitionImage::hasLeader).isPresent();
+        return isSealedAndLed ? Cause.UPLOAD : Cause.LEADER;
     }
 
     /**

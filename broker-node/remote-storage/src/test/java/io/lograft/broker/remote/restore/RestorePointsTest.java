@@ -198,6 +198,17 @@ final class RestorePointsTest {
     }
 
     @Test
+    void theTailOfADeletedTopicIsWaitedFor() {
+        broker.store.refuses = call -> call.startsWith("put") && call.contains(".log");
+        work(1);
+        broker.submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
+
+        assertWaitsFor(
+                PointObstacle.Cause.UPLOAD,
+                "records are not uploaded yet in " + broker.image().nameOf(ORDERS));
+    }
+
+    @Test
     void aTopicWithoutUploadsHoldsNoPointUp() {
         broker.alter("remote.log.copy.disable=true");
         work(1);

@@ -101,6 +101,7 @@ final class Audits implements CombinedPart {
                 running.remove(this);
                 return;
             }
+            offset = Math.max(offset, ledger.start(partition.id()));
             client.fetch(partition, offset, -1, reply -> {
                 last = reply;
                 if (reply.isPresent() && reply.get().refusal().isEmpty()) {
@@ -108,7 +109,8 @@ final class Audits implements CombinedPart {
                     return;
                 }
                 reply.flatMap(Fetched::refusal)
-                        .filter(refused -> refused.code() == ErrorCode.OFFSET_OUT_OF_RANGE)
+                        .filter(refused -> refused.code() == ErrorCode.OFFSET_OUT_OF_RANGE
+                                && offset >= ledger.start(partition.id()))
                         .ifPresent(refused -> run.fail(Invariant.KEPT_WITHIN_RETENTION, refused.message()));
                 cluster.after(world.between(50, 400), this::read);
             });
@@ -134,7 +136,7 @@ final class Audits implements CombinedPart {
             } else {
                 Set<Write> present = new HashSet<>(found);
                 needed.stream()
-                        .filter(write -> !present.contains(write))
+                        .filter(write -> !present.contains(write) && write.offset >= ledger.start(partition.id()))
                         .forEach(write -> run.fail(Invariant.NO_LOST_WRITE, partition + " lacks " + write));
             }
         }

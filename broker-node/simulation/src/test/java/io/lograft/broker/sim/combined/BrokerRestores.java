@@ -11,7 +11,6 @@ import io.lograft.broker.remote.backup.BackupContext;
 import io.lograft.broker.remote.backup.Backups;
 import io.lograft.broker.remote.backup.RestorePoints;
 import io.lograft.broker.remote.backup.SchemaSeries;
-import io.lograft.broker.remote.format.SchemasBackup;
 import io.lograft.broker.remote.legacy.ShardBackups;
 import io.lograft.broker.remote.restore.BucketReader;
 import io.lograft.broker.remote.restore.ClusterRestore;
@@ -20,6 +19,7 @@ import io.lograft.broker.remote.restore.RestoreContext;
 import io.lograft.broker.remote.restore.TakenOverKeys;
 import io.lograft.broker.remote.restore.TopicRestore;
 import io.lograft.broker.remote.store.StoreCalls;
+import io.lograft.broker.schema.registry.RegistryImage;
 import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.command.MetadataCommand;
@@ -42,6 +42,7 @@ final class BrokerRestores {
     private static final long LOOK_MS = 2_000;
 
     private final BindableService service;
+    private final RestorePoints points;
     private final SimProcess process;
     private final BrokerSession session;
     private final TopicRestore topics;
@@ -58,19 +59,20 @@ final class BrokerRestores {
         CoordinatedOffsets coordinated =
                 new CoordinatedOffsets(groups::snapshots, broker.queues()::snapshots, session::image);
         PeerCalls peers = process.member().peers();
+        SchemaSeries<RegistryImage> schemas = run.schemas().series(cluster, backing);
+        schemas.start();
         Backups backups = new Backups(
                 backing,
                 new RestorePoints.PointSources(
                         session::barrier,
-                        new PointPeers(peers)::ask,
-                        new SchemaSeries<SchemasBackup>(
-                                backing,
-                                Optional::empty,
-                                () -> CompletableFuture.completedFuture(null),
-                                state -> state)),
+                        (leader, asked) -> new PointPeers(peers)
+                                .ask(leader, asked)
+                                .thenApply(answers -> run.mistake().forPoints(answers, session.image())),
+                        schemas),
                 new ShardBackups(backing, coordinated, partitions -> CompletableFuture.completedFuture(Map.of())),
                 BACKUP_INTERVAL_MS);
         backups.start();
+        points = backups.points();
         service = new BackupServiceApi(
                 process.brokerId(), broker.ledParts(coordinated), Optional.of(backups.points()), peers);
         RestoreContext context = new RestoreContext(
@@ -87,11 +89,15 @@ final class BrokerRestores {
                 Optional.of(URL),
                 cluster.sim().cleanup(),
                 new OffsetDelivery(broker.shareGroups(), process.member().peers(), context),
-                (schemas, jumpCount) -> CompletableFuture.completedFuture(null));
+                (saved, jumpCount) -> run.schemas().restore(cluster, broker, saved, jumpCount));
         TakenOverKeys takenOver = new TakenOverKeys(
                 context, process.brokerId(), run.remoteSettings().topicDeleteDelayMs());
         loop.scheduleEvery(LOOK_MS, takenOver::sweepIfDue);
         loop.scheduleEvery(LOOK_MS, () -> clusters.continueIfAbandoned(process.brokerId()));
+    }
+
+    RestorePoints points() {
+        return points;
     }
 
     BindableService service() {

@@ -9,6 +9,7 @@ import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.RestoreClusterRequest;
 import io.lograft.proto.v1.RestoreClusterResponse;
+import io.lograft.wire.WireBytes;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -59,7 +60,7 @@ final class ClusterLoss {
     /** Those of one partition: all, or only the newest of a tier. A backup would then be restored to an older end, with a note. */
     private void loseManifests() {
         List<PartitionId> partitions = lost.sim().partitions().stream()
-                .filter(partition -> lost.image().remote().log(partition).hasManifest())
+                .filter(partition -> lost.image().remote().log(partition).extent().hasRecords())
                 .toList();
         if (partitions.isEmpty()) {
             return;
@@ -102,10 +103,21 @@ final class ClusterLoss {
                 broker -> broker.restores().restoreCluster(request),
                 reply -> reply.ifPresentOrElse(
                         report -> {
-                            run.rewinds().follow(report.getGroupsAtRiskList());
+                            requireNoRisk(report);
                             answer.accept(report);
                         },
                         () -> fresh.after(world.between(100, 1_000), () -> ask(request, answer))));
+    }
+
+    /** The bucket lacks records of a point only if a topic was purged after the last backup of the metadata. */
+    private void requireNoRisk(RestoreClusterResponse report) {
+        if (report.getGroupsAtRiskCount() > 0
+                && report.getTopicsList().stream()
+                        .noneMatch(topic -> run.ledger().isForfeited(WireBytes.topicId(topic.getTopicId())))) {
+            run.fail(
+                    Invariant.NO_INPUT_SKIPPED_AFTER_RESTORE,
+                    report.getGroupsAtRisk(0).getReason());
+        }
     }
 
     private void killSoon() {

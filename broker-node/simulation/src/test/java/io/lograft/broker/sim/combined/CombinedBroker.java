@@ -217,7 +217,7 @@ final class CombinedBroker {
                         session::image,
                         this::submit,
                         new CoordinatorTopic.Settings(
-                                topic == InternalTopic.OFFSETS ? 2 : 1,
+                                topic == InternalTopic.OFFSETS || topic == InternalTopic.QUEUES ? 2 : 1,
                                 3,
                                 INTERNAL_SEGMENT_BYTES,
                                 TopicDefaults.STANDARD)));

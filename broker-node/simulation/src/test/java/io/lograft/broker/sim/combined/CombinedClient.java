@@ -66,7 +66,14 @@ final class CombinedClient {
 
     /** An operator's long call to any broker. Its answer is empty if it is refused, or if that broker dies. */
     <R> void operate(Function<CombinedBroker, CompletableFuture<R>> call, Consumer<Optional<R>> answer) {
-        CombinedBroker broker = cluster.anyBroker().orElse(null);
+        operateAt(cluster.anyBroker(), call, answer);
+    }
+
+    <R> void operateAt(
+            Optional<CombinedBroker> chosen,
+            Function<CombinedBroker, CompletableFuture<R>> call,
+            Consumer<Optional<R>> answer) {
+        CombinedBroker broker = chosen.orElse(null);
         if (broker == null) {
             cluster.after(0, () -> answer.accept(Optional.empty()));
             return;

@@ -167,6 +167,15 @@ final class CombinedCluster implements SimTenant {
         return Optional.ofNullable(sim.process(world.between(1, sim.size()))).map(this::broker);
     }
 
+    /** The one that is in charge of the backups. Empty if it is down. */
+    Optional<CombinedBroker> firstLiveBroker() {
+        return image().brokers().keySet().stream()
+                .filter(image()::isFirstLive)
+                .findFirst()
+                .map(id -> sim.process(id.value()))
+                .map(this::broker);
+    }
+
     /** Kills a broker's process. It starts again a few seconds later. */
     void kill(int broker) {
         sim.machine(broker).crash();

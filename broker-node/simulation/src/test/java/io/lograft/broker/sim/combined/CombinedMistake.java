@@ -6,6 +6,7 @@ import io.lograft.broker.queue.Letter;
 import io.lograft.broker.queue.redrive.RedriveEvent;
 import io.lograft.broker.queue.runtime.RedriveSteps;
 import io.lograft.broker.remote.format.RemoteKeys;
+import io.lograft.broker.remote.point.PointDraft;
 import io.lograft.broker.remote.store.MemoryStore;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.StoreCalls;
@@ -38,6 +39,8 @@ enum CombinedMistake {
 
     /** The replicas of a deleted topic go without a last upload. */
     TAIL_NOT_AWAITED(Invariant.DELETION_LOSES_NOTHING),
+    /** Positions are saved without waiting until the results that they stand for are uploaded. */
+    POINT_AWAITS_NO_RESULTS(Invariant.NO_INPUT_SKIPPED_AFTER_RESTORE),
     /** A dead letter names its record by the topic's name and the offset alone. */
     LETTERS_NAME_ONLY_THE_OFFSET(Invariant.SETTLED_IS_FINAL);
 
@@ -79,6 +82,18 @@ enum CombinedMistake {
     /** The store as a restore sees it. */
     StoreCalls forRestores(StoreCalls real, MemoryStore objects) {
         return this == LOST_MANIFEST_TAKEN_FOR_EMPTY ? new WithoutUnlistedObjects(real, objects) : real;
+    }
+
+    /** The leaders' answers as the writer of restore points sees them. */
+    List<PointDraft.PartAnswer> forPoints(List<PointDraft.PartAnswer> real, ClusterImage image) {
+        if (this != POINT_AWAITS_NO_RESULTS) {
+            return real;
+        }
+        return real.stream()
+                .map(answer -> image.nameOf(answer.partition()).startsWith(CombinedTopics.RESULTS)
+                        ? new PointDraft.PartAnswer(answer.partition(), List.of(), 0, 0, 0)
+                        : answer)
+                .toList();
     }
 
     /** The steps of a redrive. */

@@ -21,12 +21,13 @@ final class CombinedRun {
     private final SimWorld world;
     private final CombinedMistake mistake;
     private final Tally tally = new Tally();
-    private final Rewinds rewinds = new Rewinds();
+
     private final MemoryStore objects = new MemoryStore();
     private final SimBucket bucket;
     private final RemoteLogs.Settings remoteSettings;
     private final Ledger ledger;
     private final CombinedTopics topics;
+    private final SchemaUsers schemas;
     private final List<CombinedPart> parts;
     private CombinedCluster cluster;
 
@@ -50,6 +51,7 @@ final class CombinedRun {
                 86_400_000);
         this.ledger = new Ledger(this);
         this.topics = new CombinedTopics(world);
+        this.schemas = new SchemaUsers(this);
         this.parts = List.of(
                 new TopicOperator(this),
                 new PlainWriters(this),
@@ -58,6 +60,9 @@ final class CombinedRun {
                 new GroupConsumers(this),
                 new QueueWork(this),
                 new Mirroring(this),
+                schemas,
+                new Healers(this),
+                new PointOperator(this),
                 new Audits(this));
     }
 
@@ -84,7 +89,7 @@ final class CombinedRun {
 
     private ClusterLoss loseAndRestore() {
         ClusterLoss loss = new ClusterLoss(cluster);
-        rewinds.forget();
+
         cluster = new CombinedCluster(this, cluster.number() + 1);
         cluster.sim().start();
         loss.restoreInto(cluster);
@@ -158,8 +163,8 @@ final class CombinedRun {
         return tally;
     }
 
-    Rewinds rewinds() {
-        return rewinds;
+    SchemaUsers schemas() {
+        return schemas;
     }
 
     /** What the bucket has. */

@@ -13,7 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The topics that the parts share. All of them use remote storage, and keep their records for ever. */
+/** The topics that the parts share. All of them use remote storage, and some have a retention by size. */
 final class CombinedTopics {
     /** Tiered. The groups and the stage read it. */
     static final String ORDERS = "orders";
@@ -85,6 +85,8 @@ final class CombinedTopics {
         }
         if (name.equals(DEAD_LETTERS)) {
             settings.put("errors.deadletterqueue.group.enable", "true");
+        } else if (!name.equals(PRICES) && world.chance(0.3)) {
+            settings.put("retention.bytes", Integer.toString(world.between(1_000, 6_000)));
         }
         return settings;
     }

@@ -7,17 +7,22 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
-/** Two groups that read the orders. One commits leader epochs, and the other does not, as tools and mirrors do. */
+/**
+ * Two groups that read the orders. One commits leader epochs, and is a stage without transactions. The other writes
+ * nothing, and commits no epochs, as tools and mirrors do.
+ */
 final class GroupConsumers implements CombinedPart {
     static final String WITH_EPOCHS = "billing";
     static final String WITHOUT_EPOCHS = "tools";
 
     private final SimWorld world;
+    private final StageResults results;
     private final List<Member> members = List.of(new Member(WITH_EPOCHS), new Member(WITHOUT_EPOCHS));
     private boolean isEnding;
 
     GroupConsumers(CombinedRun run) {
         this.world = run.world();
+        this.results = new StageResults(run, WITH_EPOCHS);
     }
 
     @Override
@@ -42,6 +47,7 @@ final class GroupConsumers implements CombinedPart {
         private final BitSet processed = new BitSet();
         private CombinedCluster cluster;
         private GroupReader reader;
+        private PlainProducer producer;
         private boolean restarts;
 
         Member(String group) {
@@ -50,7 +56,9 @@ final class GroupConsumers implements CombinedPart {
 
         void begin(CombinedCluster in) {
             cluster = in;
-            reader = new GroupReader(cluster, group, group.equals(WITH_EPOCHS), write -> processed.get(write.id));
+            producer = new PlainProducer(cluster);
+            reader = new GroupReader(
+                    cluster, group, isStage(), isStage() ? results::has : write -> processed.get(write.id));
             next();
         }
 
@@ -69,7 +77,18 @@ final class GroupConsumers implements CombinedPart {
 
         private void process(GroupReader.Polled polled) {
             polled.records().forEach(record -> processed.set(record.id()));
-            polled.commit().sendAlone(isStored -> next());
+            results.write(isStage() ? polled.records() : List.of(), producer, isWritten -> {
+                if (isWritten) {
+                    polled.commit().sendAlone(isStored -> next());
+                } else {
+                    reader.rewind();
+                    next();
+                }
+            });
+        }
+
+        private boolean isStage() {
+            return group.equals(WITH_EPOCHS);
         }
     }
 }

@@ -86,17 +86,6 @@ final class GroupReader {
         return atEnd.containsAll(cluster.partitions(CombinedTopics.ORDERS));
     }
 
-    /** Waits until no transaction has an offset pending, which would undo an operator's commit. */
-    void whenStable(Runnable next) {
-        fetchOffsets(reply -> {
-            if (reply.filter(found -> found.unstable().isEmpty()).isPresent()) {
-                next.run();
-            } else {
-                cluster.after(100, () -> whenStable(next));
-            }
-        });
-    }
-
     private void fetchOffsets(Consumer<Optional<GroupReply.Offsets>> answer) {
         GroupRequest.FetchStableOffsets request = new GroupRequest.FetchStableOffsets(group, Set.of());
         client.<GroupReply>toCoordinator(
@@ -127,6 +116,9 @@ final class GroupReader {
         Place last = commits.get(partition.id());
         if (last == null && offset > 0 && cluster.number() > 1 && commitCount == 0) {
             run.tally().count(Tally.Event.GROUP_CONTINUED_AFTER_LOSS);
+        }
+        if (offset < run.ledger().promisedOffset(group, partition.id())) {
+            run.fail(Invariant.POINT_RESTORED, group + " is back at " + offset + " of " + partition);
         }
         if (last != null && offset < last.offset()) {
             run.fail(Invariant.COMMITS_KEPT, group + " is at " + offset + " of " + partition + " after " + last);
@@ -159,7 +151,16 @@ final class GroupReader {
     }
 
     private void refused(Place place, FetchVerdict.Refused refused) {
-        if (refused.code() == ErrorCode.LOG_TRUNCATED || refused.code() == ErrorCode.OFFSET_OUT_OF_RANGE) {
+        if (refused.code() == ErrorCode.OFFSET_OUT_OF_RANGE
+                && place.offset() < run.ledger().start(place.partition().id())) {
+            run.tally().count(Tally.Event.READER_OVERTAKEN_BY_RETENTION);
+            places.put(
+                    place.partition().id(),
+                    new Place(
+                            place.partition(),
+                            run.ledger().start(place.partition().id()),
+                            -1));
+        } else if (refused.code() == ErrorCode.LOG_TRUNCATED || refused.code() == ErrorCode.OFFSET_OUT_OF_RANGE) {
             run.fail(Invariant.NOTHING_SKIPPED, group + " has to reset " + place + ": " + refused.message());
         }
     }
@@ -168,13 +169,9 @@ final class GroupReader {
         run.ledger().kept(partition.id()).stream()
                 .filter(write -> write.offset < below && !isProcessed.test(write))
                 .findFirst()
-                .ifPresent(write ->
-                        run.fail(Invariant.NOTHING_SKIPPED, group + " continues at " + below + ", and skips " + write));
-    }
-
-    /** A commit as an operator makes it, without an epoch. */
-    Commit reset(Incarnation partition, long offset) {
-        return new Commit(new Place(partition, offset, -1));
+                .ifPresent(write -> run.fail(
+                        cluster.number() == 1 ? Invariant.NOTHING_SKIPPED : Invariant.NO_INPUT_SKIPPED_AFTER_RESTORE,
+                        group + " continues at " + below + ", and skips " + write));
     }
 
     /** The commit of one offset. */
@@ -228,6 +225,7 @@ final class GroupReader {
         /** From now on the group must not go back. */
         void confirmed() {
             commits.put(place.partition().id(), place);
+            run.ledger().committed(group, place.partition().id(), place.offset());
             run.tally()
                     .count(
                             hasEpochs

@@ -10,6 +10,7 @@ final class JobLedger {
     static final int ATTEMPTS = 3;
 
     private final CombinedRun run;
+    private final StageResults results;
     /** By the id of their write. */
     private final Map<Integer, Job> jobs = new HashMap<>();
 
@@ -36,6 +37,12 @@ final class JobLedger {
 
     JobLedger(CombinedRun run) {
         this.run = run;
+        this.results = new StageResults(run, QueueWork.QUEUE);
+    }
+
+    /** A worker writes one before it settles a job. */
+    StageResults results() {
+        return results;
     }
 
     private Job job(int id) {

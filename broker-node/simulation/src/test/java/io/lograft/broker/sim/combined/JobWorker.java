@@ -22,6 +22,7 @@ final class JobWorker {
     private final JobLedger jobs;
     private final String member;
     private final CombinedClient client;
+    private final PlainProducer producer;
     private final Map<SimProcess, QueueWorker> sessions = new HashMap<>();
     private int turn;
 
@@ -29,6 +30,7 @@ final class JobWorker {
         this.cluster = cluster;
         this.world = cluster.run().world();
         this.jobs = jobs;
+        this.producer = new PlainProducer(cluster);
         this.member = member;
         this.client = new CombinedClient(cluster);
     }
@@ -61,7 +63,7 @@ final class JobWorker {
                         next();
                     } else {
                         boolean stalls = !cluster.isHealed() && world.chance(0.03);
-                        cluster.after(world.between(0, stalls ? 3_000 : 50), () -> settle(partition, records));
+                        cluster.after(world.between(0, stalls ? 3_000 : 50), () -> process(partition, records));
                     }
                 });
     }
@@ -81,6 +83,16 @@ final class JobWorker {
             }
         }
         return records;
+    }
+
+    private void process(Incarnation partition, List<SeenRecord> records) {
+        jobs.results().write(records, producer, isWritten -> {
+            if (isWritten) {
+                settle(partition, records);
+            } else {
+                next();
+            }
+        });
     }
 
     private void settle(Incarnation partition, List<SeenRecord> records) {

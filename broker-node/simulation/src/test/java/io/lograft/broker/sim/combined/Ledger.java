@@ -24,6 +24,9 @@ import java.util.stream.Collectors;
  * lost. A deletion and its restore cut nothing.
  */
 final class Ledger {
+    /** With a batch and a marker of its own. */
+    private static final int RECORD_BYTES_MAX = 250;
+
     private final CombinedRun run;
     private final List<Write> writes = new ArrayList<>();
     private final Map<PartitionId, History> histories = new HashMap<>();
@@ -47,6 +50,12 @@ final class Ledger {
         /** The record that each offset was handed out for, in any cluster. */
         final Map<Long, Write> owners = new HashMap<>();
 
+        /** By group: the last commit, and the last one before an operator's restore point. */
+        final Map<String, Long> commits = new HashMap<>();
+
+        final Map<String, Long> promisedOffsets = new HashMap<>();
+
+        long start;
         int leaderEpoch;
         long uploadedEnd;
         long compactedBelow;
@@ -154,10 +163,27 @@ final class Ledger {
                 } else if (end > history(partition).uploadedEnd) {
                     run.tally().count(Tally.Event.UPLOAD_COMMITTED);
                 }
+                expire(topic, partition, now.remote().log(partition).extent().startOffset());
                 history(partition).uploadedEnd = end;
                 history(partition).leaderEpoch = epoch;
             }
         }
+    }
+
+    /** Retention may take records only while those after them fill it. */
+    private void expire(TopicImage topic, PartitionId partition, long start) {
+        if (start <= start(partition) || isCompacted(partition)) {
+            return;
+        }
+        long retainedBytes = Long.parseLong(topic.configs().getOrDefault("retention.bytes", "-1"));
+        long laterCount = sent(partition).stream()
+                .filter(write -> write.offset < 0 || write.offset >= start)
+                .count();
+        if (retainedBytes < 0 || (laterCount + 1) * RECORD_BYTES_MAX < retainedBytes) {
+            run.fail(Invariant.KEPT_WITHIN_RETENTION, incarnation(partition) + " starts at " + start);
+        }
+        run.tally().count(Tally.Event.RECORDS_EXPIRED);
+        history(partition).start = start;
     }
 
     private void requireTail(PartitionId partition, long uploadedEnd) {
@@ -170,7 +196,7 @@ final class Ledger {
 
     private void requireUploads(PartitionId partition, long end) {
         long uploadedEnd = history(partition).uploadedEnd;
-        if (end < uploadedEnd && !isForfeited(partition.topic())) {
+        if (Math.max(end, start(partition)) < uploadedEnd && !isForfeited(partition.topic())) {
             run.fail(
                     Invariant.UPLOADS_RESTORED,
                     incarnation(partition) + " is restored up to " + end + ", and was uploaded up to " + uploadedEnd);
@@ -189,6 +215,7 @@ final class Ledger {
                 .filter(write -> write.offset < 0 || survives(write))
                 .toList();
         history.cuts.add(cut);
+        history.commits.clear();
         List<Write> gone = before.stream().filter(write -> !survives(write)).toList();
         if (gone.stream().anyMatch(write -> write.offset >= 0)) {
             run.tally().count(Tally.Event.TAIL_LOST);
@@ -230,11 +257,45 @@ final class Ledger {
         return history(partition).writes;
     }
 
-    /** The committed records that no restore has lost. Compaction may have removed some. */
+    /** The committed records that neither a restore nor retention has taken. Compaction may have removed some. */
     List<Write> kept(PartitionId partition) {
         return sent(partition).stream()
-                .filter(write -> write.outcome() == Fate.Outcome.COMMITTED && survives(write))
+                .filter(write -> write.outcome() == Fate.Outcome.COMMITTED
+                        && survives(write)
+                        && write.offset >= start(partition))
                 .toList();
+    }
+
+    /** The records below have expired. */
+    long start(PartitionId partition) {
+        return history(partition).start;
+    }
+
+    /** True if it was never acknowledged, or if a restore has cut it off. Purging a topic is its operator's choice, and no loss. */
+    boolean isLost(Write write) {
+        return write.offset < 0
+                || (!survives(write) && !isForfeited(write.partition.id().topic()));
+    }
+
+    /** All records whose offsets are known, and that are not lost. */
+    List<Write> acknowledged() {
+        return writes.stream().filter(write -> !isLost(write)).toList();
+    }
+
+    void committed(String group, PartitionId partition, long offset) {
+        history(partition).commits.put(group, offset);
+    }
+
+    /** The result makes the commits so far a promise. */
+    Runnable promiseOfCommits() {
+        Map<PartitionId, Map<String, Long>> then = new HashMap<>();
+        histories.forEach((partition, history) -> then.put(partition, Map.copyOf(history.commits)));
+        return () -> then.forEach(
+                (partition, commits) -> history(partition).promisedOffsets.putAll(commits));
+    }
+
+    long promisedOffset(String group, PartitionId partition) {
+        return history(partition).promisedOffsets.getOrDefault(group, 0L);
     }
 
     /** False for a record whose offset is not known. */

@@ -3,15 +3,10 @@ package io.lograft.broker.sim.combined;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;
-import io.lograft.model.PartitionId;
-import io.lograft.record.BatchOptions;
-import io.lograft.record.Compression;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
-/** An idempotent producer for each topic but the stage's results. After a refusal it takes a new producer id. */
+/** An idempotent producer for each topic but the stage's results.  */
 final class PlainWriters implements CombinedPart {
     private final CombinedRun run;
     private final SimWorld world;
@@ -38,15 +33,13 @@ final class PlainWriters implements CombinedPart {
 
     private final class Writer {
         private final CombinedCluster cluster;
-        private final CombinedClient client;
+        private final PlainProducer producer;
         private final String topic;
         private final int pauseMsMax = world.between(200, 800);
-        private final Map<PartitionId, Integer> sequences = new HashMap<>();
-        private Optional<Long> producerId = Optional.empty();
 
         Writer(CombinedCluster cluster, String topic) {
             this.cluster = cluster;
-            this.client = new CombinedClient(cluster);
+            this.producer = new PlainProducer(cluster);
             this.topic = topic;
         }
 
@@ -57,30 +50,10 @@ final class PlainWriters implements CombinedPart {
                     runningCount--;
                 } else if (partitions.isEmpty()) {
                     next();
-                } else if (producerId.isEmpty()) {
-                    askForId(partitions.getFirst());
                 } else {
-                    send(partitions.get(world.between(0, partitions.size() - 1)));
+                    Incarnation partition = partitions.get(world.between(0, partitions.size() - 1));
+                    producer.send(run.ledger().batch(partition, Optional.empty()), isAcknowledged -> next());
                 }
-            });
-        }
-
-        private void askForId(Incarnation any) {
-            client.<Optional<Long>>toLeader(any.id(), (broker, at) -> broker.producerId(), answer -> {
-                producerId = answer.flatMap(id -> id);
-                sequences.clear();
-                next();
-            });
-        }
-
-        private void send(Incarnation partition) {
-            List<Write> batch = run.ledger().batch(partition, Optional.empty());
-            int sequence = sequences.merge(partition.id(), batch.size(), Integer::sum) - batch.size();
-            BatchOptions options =
-                    BatchOptions.idempotent(Compression.NONE, producerId.orElseThrow(), (short) 0, sequence);
-            client.produce(batch, options, Optional.empty(), isAcknowledged -> {
-                producerId = producerId.filter(id -> isAcknowledged);
-                next();
             });
         }
     }

@@ -1,8 +1,6 @@
 package io.lograft.broker.sim.combined;
 
 import io.lograft.broker.group.GroupReply;
-import io.lograft.broker.queue.QueueCommand;
-import io.lograft.broker.queue.QueueReport;
 import io.lograft.broker.queue.redrive.RedriveCursor;
 import io.lograft.broker.queue.redrive.RedriveOutcome;
 import io.lograft.broker.sim.world.Invariant;
@@ -11,10 +9,7 @@ import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.TopicImage;
-import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
-import io.lograft.model.PartitionId;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -79,30 +74,10 @@ final class QueueWork implements CombinedPart {
                 reply -> {
                     if (!(reply.orElse(null) instanceof GroupReply.Described)) {
                         cluster.after(200, this::create);
-                    } else if (run.rewinds().isDue(QUEUE)) {
-                        rewind(cluster.partitions(CombinedTopics.JOBS));
+
                     } else {
                         work();
                     }
-                });
-    }
-
-    /** The restore has named the queue as at risk. */
-    private void rewind(List<Incarnation> left) {
-        if (left.isEmpty()) {
-            run.rewinds().done(QUEUE);
-            work();
-            return;
-        }
-        PartitionId partition = left.getFirst().id();
-        long offset = run.rewinds()
-                .offset(QUEUE, CombinedTopics.JOBS, partition.partition())
-                .orElse(0);
-        operator.<QueueReport>operate(
-                broker -> broker.queues().command(QUEUE, partition, new QueueCommand.Reset(offset)), reply -> {
-                    boolean isDone = reply.filter(report -> report.error() == ErrorCode.NONE)
-                            .isPresent();
-                    cluster.after(isDone ? 0 : 500, () -> rewind(left.subList(isDone ? 1 : 0, left.size())));
                 });
     }
 
@@ -161,8 +136,11 @@ final class QueueWork implements CombinedPart {
     public Optional<SimulationFailure> unrest() {
         return cluster.partitions(CombinedTopics.JOBS).stream()
                 .flatMap(partition -> run.ledger().kept(partition.id()).stream())
-                .filter(job -> !jobs.isAccepted(job))
+                .filter(job -> !jobs.isAccepted(job) || !jobs.results().has(job))
                 .findFirst()
-                .map(job -> Invariant.DELIVERED_UNTIL_DONE.broken(job + " is never accepted"));
+                .map(job -> jobs.isAccepted(job)
+                        ? Invariant.NO_INPUT_SKIPPED_AFTER_RESTORE.broken(
+                                jobs.results().describe(job))
+                        : Invariant.DELIVERED_UNTIL_DONE.broken(job + " is never accepted"));
     }
 }

@@ -1,0 +1,53 @@
+package io.lograft.broker.app.remote;
+
+import io.lograft.broker.remote.backup.BackupContext;
+import io.lograft.broker.remote.backup.SchemaSeries;
+import io.lograft.broker.remote.format.SchemasBackup;
+import io.lograft.broker.remote.restore.RestoreException;
+import io.lograft.broker.schema.registry.RegistryDecision;
+import io.lograft.broker.schema.registry.RegistryException;
+import io.lograft.broker.schema.registry.RegistryImage;
+import io.lograft.broker.schema.registry.SchemaIdJump;
+import io.lograft.broker.schema.store.RegistryCodec;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.SchemaTransfer;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Joins the schema registry to backups and restores, whose module does not know it. */
+public final class SchemaBackups {
+    private SchemaBackups() {}
+
+    /** {@code catchUp} completes once the copy has every change that was acknowledged before the call. */
+    public static SchemaSeries<RegistryImage> series(
+            BackupContext context, Supplier<RegistryImage> copy, Supplier<CompletableFuture<?>> catchUp) {
+        return new SchemaSeries<>(
+                context,
+                () -> Optional.of(copy.get()).filter(image -> !image.equals(RegistryImage.EMPTY)),
+                catchUp,
+                image -> new SchemasBackup(image.schemaCount(), ByteBuffer.wrap(RegistryCodec.snapshotOf(image))));
+    }
+
+    /** {@code change} stores the decision of a rule in the registry. */
+    public static void restore(
+            SchemasBackup saved,
+            int jumpCount,
+            Consumer<Function<RegistryImage, RegistryDecision<SchemaTransfer.Outcome>>> change) {
+        try {
+            if (saved.content().hasRemaining()) {
+                RegistryCodec.partsOf(saved.content()).forEach(part -> change.accept(part::decide));
+            }
+            if (jumpCount > 0) {
+                change.accept(SchemaIdJump.after(RegistryCodec.imageOf(saved.content()), jumpCount)::decide);
+            }
+        } catch (RegistryException | IOException refused) {
+            throw new RestoreException(
+                    ErrorCode.RESTORE_FAILED, "the schemas are not restored: " + refused.getMessage());
+        }
+    }
+}

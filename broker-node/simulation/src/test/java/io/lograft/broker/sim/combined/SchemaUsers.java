@@ -1,0 +1,126 @@
+package io.lograft.broker.sim.combined;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.lograft.broker.app.remote.SchemaBackups;
+import io.lograft.broker.remote.backup.BackupContext;
+import io.lograft.broker.remote.backup.SchemaSeries;
+import io.lograft.broker.remote.format.SchemasBackup;
+import io.lograft.broker.remote.restore.RestoreException;
+import io.lograft.broker.schema.registry.ParsedSchemas;
+import io.lograft.broker.schema.registry.Registration;
+import io.lograft.broker.schema.registry.RegistryDecision;
+import io.lograft.broker.schema.registry.RegistryImage;
+import io.lograft.broker.schema.registry.SubjectName;
+import io.lograft.broker.sim.world.Invariant;
+import io.lograft.broker.sim.world.SimulationFailure;
+import io.lograft.broker.transport.Destination;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.InternalTopic;
+import io.lograft.model.SchemaDefinition;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+
+/**
+ * Registers schemas, with the product's decisions, backups and restores. A broker's store of schemas blocks, so one image for
+ * each cluster stands in for the log. It can be reached while its topic has a leader, and each broker's copy lags behind it.
+ */
+final class SchemaUsers implements CombinedPart {
+    private final CombinedRun run;
+    private final ParsedSchemas parsed = new ParsedSchemas();
+    /** By the number of the cluster. */
+    private final Map<Integer, RegistryImage> logs = new HashMap<>();
+
+    private final Set<Integer> givenIds = new HashSet<>();
+    private RegistryImage promised = RegistryImage.EMPTY;
+    private CombinedCluster cluster;
+
+    SchemaUsers(CombinedRun run) {
+        this.run = run;
+    }
+
+    @Override
+    public void begin(CombinedCluster in) {
+        cluster = in;
+        RegistryImage restored = log(cluster);
+        promised.allVersions()
+                .filter(version ->
+                        !restored.has(version) || !restored.describe(version).equals(promised.describe(version)))
+                .forEach(lost -> run.fail(Invariant.POINT_RESTORED, lost + " is lost"));
+        if (restored.schemaCount() < givenIds.size()) {
+            run.tally().count(Tally.Event.SCHEMA_LOST);
+        }
+        next();
+    }
+
+    private void next() {
+        cluster.after(run.world().between(200, 3_000), () -> {
+            if (!cluster.isHealed()) {
+                new CombinedClient(cluster)
+                        .<Boolean>toCoordinator(
+                                InternalTopic.SCHEMAS, "", (broker, at) -> completedFuture(true), reached -> {
+                                    reached.ifPresent(leader -> register());
+                                    next();
+                                });
+            }
+        });
+    }
+
+    private void register() {
+        String name = "s" + givenIds.size();
+        String text = "{\"type\":\"fixed\",\"name\":\"" + name + "\",\"size\":1}";
+        Registration registration =
+                new Registration(SubjectName.parse(name), new SchemaDefinition("AVRO", text, List.of(), "", ""));
+        int id = change(cluster, image -> registration.decide(image, parsed)).id();
+        run.tally().count(Tally.Event.SCHEMA_REGISTERED);
+        if (!givenIds.add(id)) {
+            run.fail(Invariant.SCHEMA_IDS_UNIQUE, "the id " + id + " is given again");
+        }
+    }
+
+    private RegistryImage log(CombinedCluster of) {
+        return logs.getOrDefault(of.number(), RegistryImage.EMPTY);
+    }
+
+    private <T> T change(CombinedCluster in, Function<RegistryImage, RegistryDecision<T>> rule) {
+        RegistryDecision<T> decision = rule.apply(log(in));
+        logs.put(in.number(), log(in).apply(decision.records()));
+        return decision.answer();
+    }
+
+    /** The result makes the schemas so far a promise. */
+    Runnable promise() {
+        RegistryImage then = log(cluster);
+        return () -> promised = then;
+    }
+
+    /** The backups of one broker. */
+    SchemaSeries<RegistryImage> series(CombinedCluster in, BackupContext context) {
+        AtomicReference<RegistryImage> copy = new AtomicReference<>(RegistryImage.EMPTY);
+        Runnable read = () -> copy.set(log(in));
+        context.loop().scheduleEvery(1_000, read);
+        return SchemaBackups.series(context, copy::get, () -> CompletableFuture.runAsync(read, context.loop()));
+    }
+
+    /** As in a broker, the first change creates the registry's topic. */
+    CompletableFuture<Void> restore(CombinedCluster in, CombinedBroker broker, SchemasBackup saved, int jumpCount) {
+        return broker.topic(InternalTopic.SCHEMAS).find("").thenAccept(leader -> {
+            if (leader instanceof Destination.Missing(ErrorCode code, String message)) {
+                throw new RestoreException(code, message);
+            }
+            SchemaBackups.restore(saved, jumpCount, rule -> change(in, rule));
+        });
+    }
+
+    @Override
+    public Optional<SimulationFailure> unrest() {
+        return Optional.empty();
+    }
+}
