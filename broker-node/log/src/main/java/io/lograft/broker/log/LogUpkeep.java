@@ -24,6 +24,8 @@ final class LogUpkeep {
     private final List<Deletion> discarded = new ArrayList<>();
     private LongSupplier markersNeededFrom = () -> Long.MAX_VALUE;
 
+    private long compactingBelow;
+
     LogUpkeep(LogContents contents, CompactionLedger compactions) {
         this.contents = contents;
         this.files = contents.files();
@@ -95,6 +97,7 @@ final class LogUpkeep {
 
     Compaction beginCompaction(CompactionPolicy.Plan plan, long nowMs, Compaction.Means means) {
         compactions.begin(contents.truncations());
+        compactingBelow = Math.max(compactingBelow, plan.end());
         var sources = Compaction.sources(contents.segments(), contents.sealed().views(), plan.end());
         CleanedTransactions transactions = new CleanedTransactions(
                 contents.view().aborted(contents.segments().getFirst().baseOffset(), plan.end()),
@@ -135,6 +138,10 @@ final class LogUpkeep {
 
     CompactionCheckpoint compactionCheckpoint() {
         return compactions.checkpoint();
+    }
+
+    long compactionReach() {
+        return Math.max(compactingBelow, compactions.checkpoint().cleanedTo());
     }
 
     List<Deletion> takeDiscarded() {

@@ -462,6 +462,11 @@ public final class PartitionLog {
         return upkeep.compactionCheckpoint();
     }
 
+    /** A compaction here, even an unfinished one, has removed records only for newer ones below this offset. */
+    public long compactionReach() {
+        return upkeep.compactionReach();
+    }
+
     // ---- flushing and closing
 
     /** True if a round has work: batches, the indexes of a closed segment, or {@link #hasUnwrittenEpochs}. */

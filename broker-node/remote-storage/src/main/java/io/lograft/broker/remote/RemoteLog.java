@@ -65,6 +65,9 @@ public final class RemoteLog {
     /** The records below have waited for a whole interval or are asked for, and are uploaded even if they take several objects. */
     private long overdueOffset;
 
+    /** Where the log ended at the first look. */
+    private long inheritedEnd = Long.MAX_VALUE;
+
     private long dueSinceMs = Long.MAX_VALUE;
     private OptionalLong expiredBelow = OptionalLong.empty();
 
@@ -81,6 +84,8 @@ public final class RemoteLog {
     public void on(RemoteEvent event, long nowMs, List<RemoteEffect> effects) {
         if (event instanceof RemoteEvent.Looked look) {
             RemotePolicy policy = new RemotePolicy(look, limits);
+            inheritedEnd =
+                    Math.min(inheritedEnd, look.log().segments().getLast().nextOffset());
             follow(look.pointer(), nowMs);
             expiredBelow = policy.isHeldTier() ? OptionalLong.of(policy.expiredBelow(entries())) : OptionalLong.empty();
             dueSinceMs = isUploadDue(policy) ? Math.min(dueSinceMs, nowMs) : Long.MAX_VALUE;
@@ -239,13 +244,19 @@ public final class RemoteLog {
         if (!entries().isEmpty() && entries().getFirst().isPage()) {
             return Optional.of(new RemoteEffect.LoadPage(entries().getFirst()));
         }
+        if (policy.wantsBackup() && log.highWatermark() < inheritedEnd) {
+            // The log may have been compacted for records that this new leader does not know as committed yet.
+            return Optional.empty();
+        }
         if (policy.isRewriteDue(present, isUploadDue(policy), keys.prefix())) {
             return Optional.of(upload(new Drafting(emptyDraft(policy), log.stableOffset()), log));
         }
         if (isUploadDue(policy) && log.stableOffset() > present.endOffset()) {
             present.continueFrom(log);
             overdueOffset = policy.isIntervalOver() ? log.stableOffset() : overdueOffset;
-            return Optional.of(upload(new Drafting(present, present.endOffset() + 1), log));
+            // A part of a compacted log lacks the keys whose newer values are in the rest.
+            long endOffset = present.isBackup() ? log.stableOffset() : present.endOffset() + 1;
+            return Optional.of(upload(new Drafting(present, endOffset), log));
         }
         return policy.look().owesTail() ? finishTail(present, policy, nowMs) : Optional.empty();
     }
@@ -295,8 +306,14 @@ public final class RemoteLog {
             pause.failed(nowMs);
             return Optional.empty();
         }
+        // A compaction during the uploads may have removed values for records beyond the planned end.
+        boolean isOvertaken = hasUploaded
+                && draft.isBackup()
+                && draft.endOffset() < Math.min(log.compactionReach(), log.stableOffset());
         return Optional.of(
-                draft.endOffset() < drafting.endOffset() ? upload(drafting, log) : propose(draft, policy, nowMs));
+                draft.endOffset() < drafting.endOffset() || isOvertaken
+                        ? upload(drafting, log)
+                        : propose(draft, policy, nowMs));
     }
 
     private RemoteEffect propose(ManifestDraft next, RemotePolicy policy, long nowMs) {

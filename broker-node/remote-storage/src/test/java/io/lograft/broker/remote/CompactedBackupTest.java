@@ -3,12 +3,14 @@ package io.lograft.broker.remote;
 import static io.lograft.broker.remote.TieredBroker.range;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -62,6 +64,32 @@ final class CompactedBackupTest {
                 .isLessThanOrEqualTo(2 * broker.log().sizeBytes())
                 .isLessThan(8_000);
         assertThat(broker.pointer().extent().endOffset()).isEqualTo(240);
+    }
+
+    @Test
+    void anUploadThatCompactionOvertakesIsCommittedOnlyWithTheNewerValues() throws IOException {
+        broker.write(3);
+        broker.pass(3_000);
+        broker.isStalling = true;
+        broker.write(3);
+        broker.pass(3_000);
+        broker.write(40);
+        broker.compact();
+        List<Long> committedEnds = new ArrayList<>();
+        broker.dropsCommand = command -> {
+            if (command instanceof MetadataCommand.CommitRemoteLog(var leader, var epoch, var pointer)) {
+                committedEnds.add(pointer.extent().endOffset());
+            }
+            return false;
+        };
+
+        broker.isStalling = false;
+        broker.stalled.forEach(Runnable::run);
+        broker.pass(10_000);
+
+        assertThat(committedEnds.getFirst())
+                .isGreaterThanOrEqualTo(broker.log().compactionReach())
+                .isGreaterThan(6);
     }
 
     @Test

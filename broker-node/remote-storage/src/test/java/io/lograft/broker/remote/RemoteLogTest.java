@@ -28,6 +28,8 @@ final class RemoteLogTest {
     private RemoteLogRecord pointer = RemoteLogRecord.none(TieredBroker.ORDERS);
     private RemoteLog leader;
     private Manifest manifest;
+    private long highWatermark = LOG_END;
+    private long stableOffset = LOG_END;
 
     private void elect(int epoch) {
         leader = new RemoteLog(
@@ -39,12 +41,17 @@ final class RemoteLogTest {
     }
 
     private RemoteEffect look(CompactionCheckpoint compaction) {
+        return effectsOfLook(compaction).getFirst();
+    }
+
+    private List<RemoteEffect> effectsOfLook(CompactionCheckpoint compaction) {
         LocalLog log = new LocalLog(
                 0,
-                LOG_END,
-                LOG_END,
+                stableOffset,
+                highWatermark,
                 List.of(new RetainedSegment(0, LOG_END, 10_000, 1, 1)),
                 compaction,
+                compaction.cleanedTo(),
                 0,
                 new CleanupConfig(false, true, RetentionConfig.DEFAULTS, CompactionConfig.DEFAULTS),
                 TierConfig.of(Map.of("remote.storage.enable", "true")),
@@ -52,7 +59,7 @@ final class RemoteLogTest {
                 Long.MAX_VALUE);
         List<RemoteEffect> effects = new ArrayList<>();
         leader.on(new RemoteEvent.Looked(log, pointer, TOPIC, 1, false), 0, effects);
-        return effects.getFirst();
+        return effects;
     }
 
     @Test
@@ -65,6 +72,7 @@ final class RemoteLogTest {
                     LOG_END,
                     List.of(new RetainedSegment(0, LOG_END, 10_000, 1, 1)),
                     CompactionCheckpoint.NOTHING,
+                    0,
                     0,
                     new CleanupConfig(true, false, new RetentionConfig(10, -1), CompactionConfig.DEFAULTS),
                     TierConfig.of(Map.of("remote.storage.enable", "true")),
@@ -80,6 +88,7 @@ final class RemoteLogTest {
     }
 
     private void uploadUpTo(long end, CompactionCheckpoint compaction) {
+        stableOffset = end;
         RemoteEffect.Upload upload = (RemoteEffect.Upload) look(compaction);
         answer(new RemoteEvent.Uploaded(
                 new RemoteObject(upload.key(), upload.fromOffset(), end, 100, 1, 1, 1, 1), List.of()));
@@ -87,6 +96,7 @@ final class RemoteLogTest {
         answer(new RemoteEvent.Succeeded());
         pointer = ((RemoteEffect.Commit) look(compaction)).pointer();
         answer(new RemoteEvent.Succeeded());
+        stableOffset = LOG_END;
     }
 
     @Test
@@ -102,5 +112,17 @@ final class RemoteLogTest {
         RemoteEffect.Upload next = (RemoteEffect.Upload) look(new CompactionCheckpoint(100, 60));
 
         assertThat(next.fromOffset()).isZero();
+    }
+
+    @Test
+    void aNewLeaderBacksNothingUpUntilItsWholeLogIsCommitted() {
+        elect(0);
+        stableOffset = 45;
+        highWatermark = 45;
+        assertThat(effectsOfLook(CompactionCheckpoint.NOTHING)).isEmpty();
+
+        highWatermark = LOG_END;
+
+        assertThat(look(CompactionCheckpoint.NOTHING)).isInstanceOf(RemoteEffect.Upload.class);
     }
 }

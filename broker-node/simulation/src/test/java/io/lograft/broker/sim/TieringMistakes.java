@@ -91,6 +91,7 @@ final class TieringMistakes implements Interceptor<RemoteEvent, RemoteEffect> {
                         log.highWatermark(),
                         segments,
                         log.compaction(),
+                        log.compactionReach(),
                         log.wantedStartOffset(),
                         log.cleanup(),
                         log.tier(),

@@ -10,6 +10,7 @@ import java.util.List;
  *
  * @param stableOffset the last stable offset, below which records may be uploaded
  * @param segments the oldest first, at least one
+ * @param compactionReach compaction may have removed records for the newer ones below this offset
  * @param wantedStartOffset clients wait for the deletion of the records below it
  * @param isClockSound false if nothing may be deleted for its age
  * @param heldFrom retention keeps the records from this offset on, because a queue may still need them
@@ -20,6 +21,7 @@ public record LocalLog(
         long highWatermark,
         List<RetainedSegment> segments,
         CompactionCheckpoint compaction,
+        long compactionReach,
         long wantedStartOffset,
         CleanupConfig cleanup,
         TierConfig tier,

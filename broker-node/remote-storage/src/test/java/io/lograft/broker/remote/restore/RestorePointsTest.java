@@ -109,12 +109,12 @@ final class RestorePointsTest {
     }
 
     private PointOutcome takeNow() {
-        return broker.await(points.takeNow(30_000));
+        return broker.await(points.takeNow(18_000));
     }
 
     private void assertWaitsFor(PointObstacle.Cause cause, String text) {
         assertThat(takeNow()).isEqualTo(new PointOutcome.Late(new PointObstacle(cause, text)));
-        assertThat(points.status().delayMsBy(cause)).isGreaterThan(20_000);
+        assertThat(points.status().delayMsBy(cause)).isGreaterThan(15_000);
     }
 
     @Test

@@ -278,6 +278,7 @@ public final class RemotePart {
                 replica.highWatermark(),
                 log.retained(),
                 log.compactionCheckpoint(),
+                log.compactionReach(),
                 deletions.stream().mapToLong(WaitingDeletion::beforeOffset).reduce(wantedStartOffset, Math::max),
                 cleanup,
                 spec.config(),

@@ -60,7 +60,9 @@ final class ClusterLoss {
     /** Those of one partition: all, or only the newest of a tier. A backup would then be restored to an older end, with a note. */
     private void loseManifests() {
         List<PartitionId> partitions = lost.sim().partitions().stream()
-                .filter(partition -> lost.image().remote().log(partition).extent().hasRecords())
+                .filter(partition ->
+                        lost.image().remote().log(partition).extent().hasRecords())
+                .filter(partition -> !run.ledger().isCompactedBeyondUploads(partition))
                 .toList();
         if (partitions.isEmpty()) {
             return;

@@ -83,8 +83,8 @@ class CombinedSimulationTest {
             }
         } catch (RuntimeException failure) {
             failures.put(seed, "seed " + seed + ": " + failure);
-// A long run may be stopped before its end.
-System.out.println(failures.get(seed));
+            // A long run may be stopped before its end.
+            System.out.println(failures.get(seed));
             saveReplay(seed, new CombinedRun(seed, mistake, true));
         }
     }

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * What was written, acknowledged, committed and uploaded in a run, and so what each partition must have. A cluster's restore
@@ -211,20 +210,13 @@ final class Ledger {
                     Invariant.R1,
                     incarnation(partition) + " continues with " + cut + " after epoch " + history.leaderEpoch);
         }
-        List<Write> before = history.writes.stream()
-                .filter(write -> write.offset < 0 || survives(write))
-                .toList();
+        List<Write> before = history.writes.stream().filter(this::survives).toList();
         history.cuts.add(cut);
         history.commits.clear();
-        List<Write> gone = before.stream().filter(write -> !survives(write)).toList();
-        if (gone.stream().anyMatch(write -> write.offset >= 0)) {
+        if (!before.stream().allMatch(this::survives)) {
             run.tally().count(Tally.Event.TAIL_LOST);
         }
-        // A backup has its log's table only if compaction has not run ahead of it.
-        if (history.compactedBelow > cut.end()) {
-            Set<String> keys = gone.stream().map(write -> write.key).collect(Collectors.toSet());
-            before.forEach(write -> write.mayBeSuperseded |= keys.contains(write.key));
-        }
+
         history.compactedBelow = 0;
     }
 
@@ -264,6 +256,11 @@ final class Ledger {
                         && survives(write)
                         && write.offset >= start(partition))
                 .toList();
+    }
+
+    /** True if objects without a manifest may end before the newer values that compaction has kept. */
+    boolean isCompactedBeyondUploads(PartitionId partition) {
+        return history(partition).compactedBelow > history(partition).uploadedEnd;
     }
 
     /** The records below have expired. */

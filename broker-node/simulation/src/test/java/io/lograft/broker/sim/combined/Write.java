@@ -27,9 +27,6 @@ final class Write {
 
     int leaderEpoch;
 
-    /** Compaction may have removed it for a record that a restore has lost. */
-    boolean mayBeSuperseded;
-
     Write(int id, Incarnation partition, String key, boolean isTombstone, Optional<Fate> transaction) {
         this.id = id;
         this.partition = partition;
