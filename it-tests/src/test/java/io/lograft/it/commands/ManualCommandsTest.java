@@ -29,7 +29,8 @@ class ManualCommandsTest {
     private static final String QUICKSTART = "docs/start/quickstart.md";
     private static final String SECURITY = "docs/operations/security.md";
     /** These pages destroy data and restore it. */
-    private static final List<String> RECOVERY = List.of("docs/operations/disks.md", "docs/operations/backup.md");
+    private static final List<String> RECOVERY = List.of(
+            "docs/operations/disks.md", "docs/operations/metadata-recovery.md", "docs/operations/file-copies.md");
 
     @TempDir
     Path directory;

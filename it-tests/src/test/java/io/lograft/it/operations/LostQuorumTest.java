@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A cluster that has lost its metadata quorum comes back by the steps of docs/operations/backup.md, with every
+ * A cluster that has lost its metadata quorum comes back by the steps of docs/operations/metadata-recovery.md, with every
  * acknowledged record.
  */
 @Tag("operations")

@@ -1,5 +1,5 @@
 /**
- * Backs up the metadata and the offsets of groups and queues in remote storage while the cluster runs. {@link
+ * Backs up the metadata and the schemas, and takes restore points, while the cluster runs. {@link
  * io.lograft.broker.remote.backup.Backups} is the entry.
  *
  * <p>Threading: all state belongs to one loop. Backups are encoded, and the store is called, on other threads.
