@@ -76,7 +76,7 @@ final class BrokerArchitectureTest {
             .should()
             .onlyDependOnClassesThat(VALUES.or(JavaClass.Predicates.resideInAnyPackage(
                     ROOT + "schema.registry",
-                    ROOT + "schema.format",
+                    ROOT + "schema.format..",
                     "org.pcollections",
                     "com.google.gson",
                     "java.security")));
@@ -85,7 +85,7 @@ final class BrokerArchitectureTest {
     @ArchTest
     static final ArchRule THE_FORMATS_OPEN_NOTHING = noClasses()
             .that()
-            .resideInAPackage(ROOT + "schema.format")
+            .resideInAPackage(ROOT + "schema.format..")
             .should()
             .dependOnClassesThat()
             .haveNameMatching(

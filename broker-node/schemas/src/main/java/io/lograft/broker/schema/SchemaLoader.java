@@ -8,6 +8,7 @@ import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.broker.schema.format.SchemaLimits;
 import io.lograft.broker.schema.format.SchemaSource;
+import io.lograft.broker.schema.format.parser.SchemaParser;
 import io.lograft.model.SchemaReference;
 import io.lograft.model.SchemaVersion;
 import java.io.IOException;
@@ -52,7 +53,8 @@ final class SchemaLoader {
             addReferences(found, title);
         }
         try {
-            return new Loaded(PayloadSchema.of(format, found.definition().text(), sources), chars);
+            return new Loaded(
+                    SchemaParser.forDecoding(format, found.definition().text(), sources), chars);
         } catch (InvalidSchemaException invalid) {
             throw new DecodeException(title + " cannot be used: " + invalid.getMessage());
         }
@@ -63,7 +65,7 @@ final class SchemaLoader {
         SchemaLookup.Found found = SchemaLookup.Found.under(version.subject(), version.definition());
         addReferences(found, title);
         try {
-            return ParsedSchema.ofStored(
+            return SchemaParser.ofStored(
                     format(found, title), found.definition().text(), sources);
         } catch (InvalidSchemaException invalid) {
             throw new DecodeException(title + " cannot be used: " + invalid.getMessage());

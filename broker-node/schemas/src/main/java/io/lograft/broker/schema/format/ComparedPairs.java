@@ -4,17 +4,17 @@ import java.util.IdentityHashMap;
 import java.util.function.BiFunction;
 
 /** Compares each pair of types once. A pair that is met again while it is compared passes, which ends recursion. */
-final class ComparedPairs<T> {
+public final class ComparedPairs<T> {
     private final IdentityHashMap<T, IdentityHashMap<T, Findings>> known = new IdentityHashMap<>();
     private final Comparison comparison;
     private final BiFunction<T, T, Findings> rules;
 
-    ComparedPairs(Comparison comparison, BiFunction<T, T, Findings> rules) {
+    public ComparedPairs(Comparison comparison, BiFunction<T, T, Findings> rules) {
         this.comparison = comparison;
         this.rules = rules;
     }
 
-    Findings compare(T reader, T writer) {
+    public Findings compare(T reader, T writer) {
         comparison.step();
         IdentityHashMap<T, Findings> byWriter = known.computeIfAbsent(reader, first -> new IdentityHashMap<>(2));
         Findings found = byWriter.putIfAbsent(writer, Findings.NONE);

@@ -1,7 +1,7 @@
 package io.lograft.broker.schema.format;
 
 /** One comparison of a reading with a writing schema: what its messages call the two, and how long it may take. */
-final class Comparison {
+public final class Comparison {
     private static final String CANDIDATE = "the new schema";
 
     /** About a second of work. Schemas of the largest size need a fifth of it. */
@@ -31,29 +31,29 @@ final class Comparison {
         return new Comparison(earlierName, false, policy);
     }
 
-    String reader() {
+    public String reader() {
         return isBackward ? CANDIDATE : earlierName;
     }
 
-    String writer() {
+    public String writer() {
         return isBackward ? earlierName : CANDIDATE;
     }
 
     /** Such as "int in the new schema, but long in version 3". */
-    String contrast(Object ofReader, Object ofWriter) {
+    public String contrast(Object ofReader, Object ofWriter) {
         return ofReader + " in " + reader() + ", but " + ofWriter + " in " + writer();
     }
 
     /** Users can change only the new schema, so the cure depends on its role. */
-    String cure(String ifItReads, String ifItWrites) {
+    public String cure(String ifItReads, String ifItWrites) {
         return isBackward ? ifItReads : ifItWrites;
     }
 
-    boolean isLenient() {
+    public boolean isLenient() {
         return policy == CompatibilityPolicy.LENIENT;
     }
 
-    void step() {
+    public void step() {
         if (++steps > STEPS_MAX) {
             throw new TooLong();
         }

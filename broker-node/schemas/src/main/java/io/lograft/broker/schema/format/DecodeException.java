@@ -16,7 +16,7 @@ public final class DecodeException extends IOException {
     }
 
     /** Notes that the failure lies within this field. The innermost field is noted first. */
-    DecodeException within(String field) {
+    public DecodeException within(String field) {
         if (!field.isEmpty() && path.length() < PATH_CHARS_MAX) {
             path = path.isEmpty() ? field : field + "." + path;
         }
@@ -34,7 +34,7 @@ public final class DecodeException extends IOException {
     }
 
     /** The beginning of the first line. */
-    static String shortened(String text) {
+    public static String shortened(String text) {
         String line = text.lines().findFirst().orElse("");
         return line.length() > DETAIL_CHARS_MAX ? line.substring(0, DETAIL_CHARS_MAX) + "…" : line;
     }

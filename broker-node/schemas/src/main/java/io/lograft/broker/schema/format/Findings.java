@@ -7,14 +7,14 @@ import java.util.stream.Stream;
  * What a comparison found in one part of a schema. Immutable. The paths are relative to that part, so the findings of a
  * named type hold wherever it is used.
  */
-record Findings(List<Finding> refusals, List<Finding> warnings) {
-    static final Findings NONE = new Findings(List.of(), List.of());
+public record Findings(List<Finding> refusals, List<Finding> warnings) {
+    public static final Findings NONE = new Findings(List.of(), List.of());
 
     /** More would not be read, and a type that is used twice at each level would double them each time. */
     private static final int KEPT_MAX = 10;
 
     /** {@code text} continues a sentence whose subject is the field. */
-    record Finding(String path, String text) {
+    public record Finding(String path, String text) {
         Finding within(String name) {
             return new Finding(path.isEmpty() || path.startsWith("[") ? name + path : name + "." + path, text);
         }
@@ -24,20 +24,20 @@ record Findings(List<Finding> refusals, List<Finding> warnings) {
         }
     }
 
-    static Findings refusal(String problem, String cure) {
+    public static Findings refusal(String problem, String cure) {
         return new Findings(List.of(new Finding("", problem + "; " + cure)), List.of());
     }
 
-    static Findings warning(String problem) {
+    public static Findings warning(String problem) {
         return new Findings(List.of(), List.of(new Finding("", problem)));
     }
 
-    boolean isCompatible() {
+    public boolean isCompatible() {
         return refusals.isEmpty();
     }
 
     /** The same findings, as the parent of the field {@code name} sees them. */
-    Findings within(String name) {
+    public Findings within(String name) {
         return equals(NONE) ? NONE : new Findings(within(name, refusals), within(name, warnings));
     }
 
@@ -45,7 +45,7 @@ record Findings(List<Finding> refusals, List<Finding> warnings) {
         return findings.stream().map(finding -> finding.within(name)).toList();
     }
 
-    Findings and(Findings other) {
+    public Findings and(Findings other) {
         return other.equals(NONE)
                 ? this
                 : new Findings(joined(refusals, other.refusals), joined(warnings, other.warnings));

@@ -6,7 +6,7 @@ public final class InvalidSchemaException extends Exception {
 
     private final boolean isTooLarge;
 
-    InvalidSchemaException(String reason) {
+    public InvalidSchemaException(String reason) {
         this(reason, false);
     }
 

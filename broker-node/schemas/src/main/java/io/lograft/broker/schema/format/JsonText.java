@@ -16,13 +16,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Parses the JSON of schemas, and prints it in a form that does not depend on how it was written. */
-final class JsonText {
+public final class JsonText {
     private static final Pattern PLACE = Pattern.compile("at line \\d+ column \\d+");
     private static final int NESTING_MAX = 1000;
 
     private JsonText() {}
 
-    static JsonElement parseSchema(String text) throws InvalidSchemaException {
+    public static JsonElement parseSchema(String text) throws InvalidSchemaException {
         JsonReader in = new JsonReader(new StringReader(text));
         in.setStrictness(Strictness.STRICT);
         in.setNestingLimit(NESTING_MAX);
@@ -38,7 +38,7 @@ final class JsonText {
         }
     }
 
-    static JsonElement parseRecord(String text) throws DecodeException {
+    public static JsonElement parseRecord(String text) throws DecodeException {
         try {
             return parseSchema(text);
         } catch (InvalidSchemaException malformed) {
@@ -47,7 +47,7 @@ final class JsonText {
     }
 
     /** Keys are sorted, and 1.0 is 1. */
-    static String canonical(JsonElement value) {
+    public static String canonical(JsonElement value) {
         return normalized(value).toString();
     }
 

@@ -3,11 +3,11 @@ package io.lograft.broker.schema.format;
 import java.io.Writer;
 
 /** Collects JSON up to a limit. A few bytes can stand for billions of Avro nulls, so the output bounds the work. */
-final class LimitedText extends Writer {
+public final class LimitedText extends Writer {
     private final StringBuilder text = new StringBuilder();
     private final int charsMax;
 
-    LimitedText(int charsMax) {
+    public LimitedText(int charsMax) {
         this.charsMax = charsMax;
     }
 

@@ -5,55 +5,16 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
-import java.util.List;
 
-/**
- * A schema with all that it refers to. Immutable, and safe for use by several threads.
- *
- * <p>The {@code references} of both parsers are the whole closure: each once, and after those that it refers to. A
- * Protobuf schema is .proto text, or a {@code FileDescriptorProto} in Base64.
- */
+/** A schema with all that it refers to. Immutable, and safe for use by several threads. */
 public abstract class ParsedSchema {
     /** A stored schema may come from a registry that checked less, and must stay usable. */
-    enum Origin {
+    public enum Origin {
         NEW,
         STORED
     }
 
-    ParsedSchema() {}
-
-    /** Parses a schema that is to be registered. It must be valid, and within the {@link SchemaLimits}. */
-    public static ParsedSchema ofNew(SchemaFormat format, String text, List<SchemaSource> references)
-            throws InvalidSchemaException {
-        SchemaLimits.check(format, text, references);
-        return parse(format, text, references, Origin.NEW);
-    }
-
-    /** Parses a schema that is stored, imported or looked up. It may have invalid defaults and names. */
-    public static ParsedSchema ofStored(SchemaFormat format, String text, List<SchemaSource> references)
-            throws InvalidSchemaException {
-        return parse(format, text, references, Origin.STORED);
-    }
-
-    private static ParsedSchema parse(SchemaFormat format, String text, List<SchemaSource> references, Origin origin)
-            throws InvalidSchemaException {
-        if (text.isBlank()) {
-            throw new InvalidSchemaException("it is empty");
-        }
-        try {
-            return switch (format) {
-                case AVRO -> AvroSchema.parse(text, references, origin);
-                case PROTOBUF -> ProtobufSchema.parse(text, references, origin);
-                case JSON -> JsonSchema.parse(text, references, origin);
-            };
-        } catch (RuntimeException invalid) {
-            // The libraries report bad schemas with unchecked exceptions of many kinds.
-            throw new InvalidSchemaException(DecodeException.detail(invalid));
-        } catch (StackOverflowError tooDeep) {
-            // The libraries recurse, and have no limit of their own. They keep no state that could be left damaged.
-            throw new InvalidSchemaException("it is nested too deeply");
-        }
-    }
+    protected ParsedSchema() {}
 
     public abstract SchemaFormat format();
 
@@ -91,9 +52,9 @@ public abstract class ParsedSchema {
     public abstract byte[] payloadOf(String json, String typeName) throws IOException;
 
     /** What keeps this schema from reading the records of {@code writer}, which has the same format. */
-    abstract Findings reading(ParsedSchema writer, Comparison comparison);
+    protected abstract Findings reading(ParsedSchema writer, Comparison comparison);
 
-    static String digest(String canonical) {
+    public static String digest(String canonical) {
         try {
             return HexFormat.of()
                     .formatHex(MessageDigest.getInstance("SHA-256").digest(canonical.getBytes(StandardCharsets.UTF_8)));

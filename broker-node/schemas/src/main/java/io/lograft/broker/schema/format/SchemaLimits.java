@@ -11,11 +11,12 @@ public final class SchemaLimits {
     public static final int REFERENCES_MAX = 200;
 
     public static final int CHARS_WITH_REFERENCES_MAX = 4 << 20;
-    static final int DEPTH_MAX = 100;
+    public static final int DEPTH_MAX = 100;
 
     private SchemaLimits() {}
 
-    static void check(SchemaFormat format, String text, List<SchemaSource> references) throws InvalidSchemaException {
+    public static void check(SchemaFormat format, String text, List<SchemaSource> references)
+            throws InvalidSchemaException {
         int size = text.getBytes(StandardCharsets.UTF_8).length;
         if (size > BYTES_MAX) {
             throw InvalidSchemaException.tooLarge("it has " + size + " bytes, and the limit is " + BYTES_MAX

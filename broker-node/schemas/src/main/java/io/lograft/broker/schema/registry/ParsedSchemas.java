@@ -5,6 +5,7 @@ import io.lograft.broker.schema.format.ParsedSchema;
 import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.broker.schema.format.SchemaLimits;
 import io.lograft.broker.schema.format.SchemaSource;
+import io.lograft.broker.schema.format.parser.SchemaParser;
 import io.lograft.model.SchemaDefinition;
 import io.lograft.model.SchemaReference;
 import java.util.ArrayList;
@@ -47,7 +48,7 @@ public final class ParsedSchemas {
             return known;
         }
         try {
-            return keep(input, ParsedSchema.ofStored(input.format(), input.text(), input.references()));
+            return keep(input, SchemaParser.ofStored(input.format(), input.text(), input.references()));
         } catch (InvalidSchemaException invalid) {
             throw RegistryFault.INVALID_SCHEMA.because(
                     "the stored schema " + schema.id().number() + " cannot be parsed: " + invalid.getMessage());
@@ -72,7 +73,7 @@ public final class ParsedSchemas {
     static ParsedSchema strictly(RegistryImage image, String context, SchemaDefinition definition) {
         Input input = input(image, context, definition);
         try {
-            return ParsedSchema.ofNew(input.format(), input.text(), input.references());
+            return SchemaParser.ofNew(input.format(), input.text(), input.references());
         } catch (InvalidSchemaException invalid) {
             throw refusal(invalid);
         }
@@ -82,7 +83,7 @@ public final class ParsedSchemas {
     static ParsedSchema leniently(RegistryImage image, String context, SchemaDefinition definition) {
         Input input = input(image, context, definition);
         try {
-            return ParsedSchema.ofStored(input.format(), input.text(), input.references());
+            return SchemaParser.ofStored(input.format(), input.text(), input.references());
         } catch (InvalidSchemaException invalid) {
             // The strict parser names a limit if the schema is past one.
             return strictly(image, context, definition);

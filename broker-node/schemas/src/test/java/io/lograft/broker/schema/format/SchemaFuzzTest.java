@@ -6,6 +6,8 @@ import static io.lograft.broker.schema.format.Schemas.json;
 import static io.lograft.broker.schema.format.Schemas.resource;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.schema.format.avro.AvroSchemaTest;
+import io.lograft.broker.schema.format.parser.SchemaParser;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Base64;
@@ -45,7 +47,7 @@ final class SchemaFuzzTest {
     @ParameterizedTest(name = "{index} {0}")
     @MethodSource("seeds")
     void damagedSchemas(SchemaFormat format, String text, String record) throws Exception {
-        ParsedSchema whole = ParsedSchema.ofNew(format, text, List.of());
+        ParsedSchema whole = SchemaParser.ofNew(format, text, List.of());
         byte[] payload = whole.payloadOf(record, "");
         Random random = new Random(1);
         int refused = 0;
@@ -53,9 +55,9 @@ final class SchemaFuzzTest {
             String damaged = damaged(text, random);
             try {
                 ParsedSchema schema = round % 2 == 0
-                        ? ParsedSchema.ofNew(format, damaged, List.of())
-                        : ParsedSchema.ofStored(format, damaged, List.of());
-                assertThat(backward(schema, ParsedSchema.ofStored(format, damaged, List.of()))
+                        ? SchemaParser.ofNew(format, damaged, List.of())
+                        : SchemaParser.ofStored(format, damaged, List.of());
+                assertThat(backward(schema, SchemaParser.ofStored(format, damaged, List.of()))
                                 .refusals())
                         .as(damaged)
                         .isEmpty();
@@ -73,7 +75,7 @@ final class SchemaFuzzTest {
     @ParameterizedTest(name = "{index} {0}")
     @MethodSource("seeds")
     void damagedPayloads(SchemaFormat format, String text, String record) throws Exception {
-        ParsedSchema schema = ParsedSchema.ofNew(format, text, List.of());
+        ParsedSchema schema = SchemaParser.ofNew(format, text, List.of());
         byte[] payload = schema.payloadOf(record, "");
         Random random = new Random(1);
 
@@ -96,7 +98,7 @@ final class SchemaFuzzTest {
 
     /** Replaces a token with another of the same text, or a byte of a descriptor. */
     private static String damaged(String text, Random random) {
-        if (ProtoFiles.isDescriptor(text)) {
+        if (!text.contains("{")) {
             return Base64.getEncoder()
                     .encodeToString(damaged(Base64.getDecoder().decode(text), random));
         }

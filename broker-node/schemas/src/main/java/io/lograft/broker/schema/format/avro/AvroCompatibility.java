@@ -1,0 +1,157 @@
+package io.lograft.broker.schema.format.avro;
+
+import io.lograft.broker.schema.format.ComparedPairs;
+import io.lograft.broker.schema.format.Comparison;
+import io.lograft.broker.schema.format.Findings;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.avro.Schema;
+
+/**
+ * Avro's rules of schema resolution.
+ *
+ * <p>The verdicts are those of Avro's {@code SchemaCompatibility}, and a test holds that. That class names fields by
+ * number, overlooks logical types, and can need memory that doubles with each level of a schema.
+ */
+final class AvroCompatibility {
+    /** The other types that each type reads. */
+    private static final Map<Schema.Type, Set<Schema.Type>> PROMOTIONS = Map.of(
+            Schema.Type.LONG, Set.of(Schema.Type.INT),
+            Schema.Type.FLOAT, Set.of(Schema.Type.INT, Schema.Type.LONG),
+            Schema.Type.DOUBLE, Set.of(Schema.Type.INT, Schema.Type.LONG, Schema.Type.FLOAT),
+            Schema.Type.BYTES, Set.of(Schema.Type.STRING),
+            Schema.Type.STRING, Set.of(Schema.Type.BYTES));
+
+    private final Comparison comparison;
+    private final ComparedPairs<Schema> pairs;
+
+    private AvroCompatibility(Comparison comparison) {
+        this.comparison = comparison;
+        this.pairs = new ComparedPairs<>(comparison, this::types);
+    }
+
+    static Findings of(Schema reader, Schema writer, Comparison comparison) {
+        return new AvroCompatibility(comparison).pairs.compare(reader, writer);
+    }
+
+    private Findings types(Schema reader, Schema writer) {
+        if (writer.isUnion()) {
+            return writer.getTypes().stream()
+                    .map(branch -> pairs.compare(reader, branch))
+                    .reduce(Findings.NONE, Findings::and);
+        }
+        if (reader.isUnion()) {
+            return someBranch(reader, writer);
+        }
+        if (reader.getType() != writer.getType()) {
+            return PROMOTIONS.getOrDefault(reader.getType(), Set.of()).contains(writer.getType())
+                    ? logicalTypes(reader, writer)
+                    : Findings.refusal(
+                            "is " + comparison.contrast(reader.getName(), writer.getName()),
+                            "keep the type, or add a field with another name and a default");
+        }
+        return switch (reader.getType()) {
+            case ARRAY ->
+                pairs.compare(reader.getElementType(), writer.getElementType()).within("[]");
+            case MAP ->
+                pairs.compare(reader.getValueType(), writer.getValueType()).within("[]");
+            case RECORD -> names(reader, writer).and(fields(reader, writer));
+            case ENUM -> names(reader, writer).and(symbols(reader, writer));
+            case FIXED -> names(reader, writer).and(sizes(reader, writer)).and(logicalTypes(reader, writer));
+            default -> logicalTypes(reader, writer);
+        };
+    }
+
+    private Findings someBranch(Schema union, Schema writer) {
+        Findings closest = Findings.refusal(
+                "may be " + writer.getName() + " in " + comparison.writer() + ", but not in " + comparison.reader(),
+                comparison.cure("add that type to the union", "leave that type out"));
+        for (Schema branch : union.getTypes()) {
+            Findings found = pairs.compare(branch, writer);
+            if (found.isCompatible()) {
+                return found;
+            }
+            if (branch.getName().equals(writer.getName())) {
+                closest = found;
+            }
+        }
+        return closest;
+    }
+
+    private Findings names(Schema reader, Schema writer) {
+        return reader.getName().equals(writer.getName()) || reader.getAliases().contains(writer.getFullName())
+                ? Findings.NONE
+                : Findings.refusal(
+                        "has the type name " + comparison.contrast(reader.getFullName(), writer.getFullName()),
+                        comparison.cure(
+                                "keep the name, or add \"aliases\": [\"" + writer.getFullName() + "\"]",
+                                "keep the name"));
+    }
+
+    private Findings fields(Schema reader, Schema writer) {
+        Findings found = Findings.NONE;
+        for (Schema.Field field : reader.getFields()) {
+            found = found.and(field(field, writer).within(field.name()));
+        }
+        return found;
+    }
+
+    private Findings field(Schema.Field field, Schema writer) {
+        comparison.step();
+        List<Schema.Field> written = Stream.concat(Stream.of(field.name()), field.aliases().stream())
+                .map(writer::getField)
+                .filter(Objects::nonNull)
+                .distinct()
+                .toList();
+        if (written.size() > 1) {
+            return Findings.refusal(
+                    "matches several fields of " + comparison.writer() + " by its aliases", "keep only one of them");
+        }
+        if (written.size() == 1) {
+            return pairs.compare(field.schema(), written.getFirst().schema());
+        }
+        return field.hasDefaultValue()
+                ? Findings.NONE
+                : Findings.refusal(
+                        "has no default in " + comparison.reader() + ", and is missing from " + comparison.writer(),
+                        comparison.cure("give it a default", "keep the field, or first give it a default"));
+    }
+
+    private Findings symbols(Schema reader, Schema writer) {
+        List<String> lost = writer.getEnumSymbols().stream()
+                .filter(symbol -> !reader.hasEnumSymbol(symbol))
+                .toList();
+        return lost.isEmpty() || (reader.getEnumDefault() != null && reader.hasEnumSymbol(reader.getEnumDefault()))
+                ? Findings.NONE
+                : Findings.refusal(
+                        "has the symbols " + lost + " in " + comparison.writer() + ", but not in "
+                                + comparison.reader(),
+                        comparison.cure("keep them, or give the enum a default", "first give the enum a default"));
+    }
+
+    private Findings sizes(Schema reader, Schema writer) {
+        return reader.getFixedSize() == writer.getFixedSize()
+                ? Findings.NONE
+                : Findings.refusal(
+                        "has the size " + comparison.contrast(reader.getFixedSize(), writer.getFixedSize()),
+                        "keep the size");
+    }
+
+    private Findings logicalTypes(Schema reader, Schema writer) {
+        String read = logicalType(reader);
+        String written = logicalType(writer);
+        return read.isEmpty() || written.isEmpty() || read.equals(written)
+                ? Findings.NONE
+                : Findings.warning("is " + comparison.contrast(read, written) + ", so its values will be misread");
+    }
+
+    private static String logicalType(Schema schema) {
+        String name = Objects.requireNonNullElse(schema.getProp("logicalType"), "");
+        return name.equals("decimal")
+                ? "a decimal of scale " + Objects.requireNonNullElse(schema.getObjectProp("scale"), 0)
+                : name;
+    }
+}

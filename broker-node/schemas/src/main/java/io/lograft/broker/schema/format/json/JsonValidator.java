@@ -1,0 +1,134 @@
+package io.lograft.broker.schema.format.json;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.networknt.schema.Error;
+import com.networknt.schema.ExecutionConfig;
+import com.networknt.schema.ExecutionContext;
+import com.networknt.schema.OutputFormat;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaLocation;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SchemaRegistryConfig;
+import com.networknt.schema.dialect.Dialect;
+import com.networknt.schema.dialect.Dialects;
+import com.networknt.schema.keyword.AnnotationKeyword;
+import com.networknt.schema.path.PathType;
+import io.lograft.broker.schema.format.DecodeException;
+import java.util.Comparator;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/** Validates documents with networknt's library, which may load nothing but the drafts that its jar has. */
+final class JsonValidator {
+    private static final int STEPS_FREE = 5_000;
+    private static final int STEPS_PER_BYTE = 100;
+
+    private static final SchemaRegistryConfig CONFIG = SchemaRegistryConfig.builder()
+            .regularExpressionFactory(expression -> JsonPatterns.compile(expression)::test)
+            .preloadSchema(false)
+            .pathType(PathType.JSON_PATH)
+            .locale(Locale.ENGLISH)
+            .build();
+
+    private static final ExecutionConfig EXECUTION = ExecutionConfig.builder()
+            .locale(Locale.ENGLISH)
+            .formatAssertionsEnabled(false)
+            .build();
+
+    /** A version of JSON Schema. */
+    static final class Draft {
+        private static final Draft SEVEN = new Draft(Dialects.getDraft7());
+        private static final Map<String, Draft> OTHERS = Map.of(
+                "draft-04", new Draft(Dialects.getDraft4()),
+                "draft-06", new Draft(Dialects.getDraft6()),
+                "2019-09", new Draft(Dialects.getDraft201909()),
+                "2020-12", new Draft(Dialects.getDraft202012()));
+
+        private final SchemaRegistry library;
+        private final JsonValidator ofSchemas;
+
+        private Draft(Dialect standard) {
+            Dialect dialect = Dialect.builder(standard)
+                    .unknownKeywordFactory((keyword, context) -> new AnnotationKeyword(keyword))
+                    .build();
+            library = SchemaRegistry.withDialect(
+                    dialect,
+                    builder -> builder.schemaRegistryConfig(CONFIG)
+                            .schemaLoader(loader -> loader.fetchRemoteResources(false)
+                                    .allow(address -> address.toString()
+                                            .matches("https?://json-schema\\.org/draft[-/][\\w/-]+"))));
+            ofSchemas = new JsonValidator(library.getSchema(SchemaLocation.of(dialect.getId())));
+        }
+
+        /** Registries take draft 7 unless {@code $schema} names another. */
+        static Draft of(JsonNode schema) {
+            String named = schema.path("$schema").asText("");
+            return OTHERS.keySet().stream()
+                    .sorted()
+                    .filter(named::contains)
+                    .findFirst()
+                    .map(OTHERS::get)
+                    .orElse(SEVEN);
+        }
+
+        /** Validates schemas of this draft. */
+        JsonValidator ofSchemas() {
+            return ofSchemas;
+        }
+
+        JsonValidator validator(JsonDocuments schema) {
+            return new JsonValidator(library.getSchema(schema.joined()));
+        }
+    }
+
+    /** Branches within branches can take exponential time. */
+    private static final class CountedExecution extends ExecutionContext {
+        private long stepsLeft;
+
+        CountedExecution(int size) {
+            super(EXECUTION);
+            stepsLeft = STEPS_FREE + (long) size * STEPS_PER_BYTE;
+        }
+
+        @Override
+        public void evaluationPathAddLast(String keyword) {
+            if (--stepsLeft < 0) {
+                throw new IllegalArgumentException("it takes too long to validate by this schema");
+            }
+            super.evaluationPathAddLast(keyword);
+        }
+    }
+
+    private final Schema schema;
+
+    private JsonValidator(Schema schema) {
+        this.schema = schema;
+    }
+
+    /** {@code size} is that of the document's text, and limits the work. */
+    void check(JsonNode document, int size) throws DecodeException {
+        Optional<DecodeException> misfit;
+        try {
+            // Of the branches of a oneOf, the one that got furthest is probably the one that was meant.
+            misfit = schema.validate(new CountedExecution(size), document, OutputFormat.DEFAULT).stream()
+                    .max(Comparator.comparingInt(
+                            error -> error.getInstanceLocation().getNameCount()))
+                    .map(JsonValidator::described);
+        } catch (RuntimeException unusable) {
+            // The library reports a bad keyword when it first needs it, with unchecked exceptions of many kinds.
+            throw new DecodeException(DecodeException.detail(unusable));
+        } catch (StackOverflowError endless) {
+            throw new DecodeException("it is nested too deeply, or the schema refers to itself without end");
+        }
+        if (misfit.isPresent()) {
+            throw misfit.get();
+        }
+    }
+
+    private static DecodeException described(Error error) {
+        return new DecodeException(DecodeException.shortened(error.getMessage()))
+                .within(DecodeException.shortened(
+                        error.getInstanceLocation().toString().replaceFirst("^\\$\\.?", "")));
+    }
+}

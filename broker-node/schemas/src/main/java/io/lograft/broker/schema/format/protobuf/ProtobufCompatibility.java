@@ -1,0 +1,155 @@
+package io.lograft.broker.schema.format.protobuf;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.Descriptors.OneofDescriptor;
+import io.lograft.broker.schema.format.ComparedPairs;
+import io.lograft.broker.schema.format.Comparison;
+import io.lograft.broker.schema.format.Findings;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Which changes of a Protobuf schema keep its records readable. Messages are matched by name, and fields by number. */
+final class ProtobufCompatibility {
+    private static final String NEW_FIELD = "keep it as it was, and add a field with a new number";
+
+    private final Comparison comparison;
+    private final ComparedPairs<Descriptor> pairs;
+
+    private ProtobufCompatibility(Comparison comparison) {
+        this.comparison = comparison;
+        this.pairs = new ComparedPairs<>(comparison, this::messages);
+    }
+
+    static Findings of(FileDescriptor reader, FileDescriptor writer, Comparison comparison) {
+        if (!reader.getPackage().equals(writer.getPackage())) {
+            return Findings.refusal(
+                    "has the package "
+                            + comparison.contrast("'" + reader.getPackage() + "'", "'" + writer.getPackage() + "'"),
+                    "keep the package");
+        }
+        Map<String, Descriptor> known =
+                ProtoFiles.messages(reader).collect(Collectors.toMap(Descriptor::getFullName, type -> type));
+        ProtobufCompatibility rules = new ProtobufCompatibility(comparison);
+        return ProtoFiles.messages(writer)
+                .filter(type -> !type.getOptions().getMapEntry())
+                .map(type -> known.containsKey(type.getFullName())
+                        ? rules.pairs
+                                .compare(known.get(type.getFullName()), type)
+                                .within(type.getName())
+                        : rules.missing(type))
+                .reduce(Findings.NONE, Findings::and);
+    }
+
+    private Findings missing(Descriptor type) {
+        return Findings.refusal(
+                "has the message " + type.getFullName() + " in " + comparison.writer() + ", but not in "
+                        + comparison.reader(),
+                comparison.cure("keep the message", "put the new message into a schema of its own"));
+    }
+
+    private Findings messages(Descriptor reader, Descriptor writer) {
+        Findings found = Findings.NONE;
+        for (FieldDescriptor read : reader.getFields()) {
+            comparison.step();
+            FieldDescriptor written = writer.findFieldByNumber(read.getNumber());
+            Findings ofField = written == null ? alone(read, comparison.reader()) : fields(read, written);
+            found = found.and(ofField.within(read.getName()));
+        }
+        for (FieldDescriptor written : writer.getFields()) {
+            if (reader.findFieldByNumber(written.getNumber()) == null) {
+                found = found.and(alone(written, comparison.writer()).within(written.getName()));
+            }
+        }
+        Map<String, OneofDescriptor> earlier = writer.getRealOneofs().stream()
+                .collect(Collectors.toMap(OneofDescriptor::getName, oneOf -> oneOf, (first, second) -> first));
+        for (OneofDescriptor oneOf : reader.getRealOneofs()) {
+            OneofDescriptor written = earlier.get(oneOf.getName());
+            found = found.and(movedInto(oneOf, writer, written != null));
+            if (written != null) {
+                found = found.and(lostFrom(oneOf, written));
+            }
+        }
+        return found;
+    }
+
+    private static Findings alone(FieldDescriptor field, String schema) {
+        return field.isRequired()
+                ? Findings.refusal("is required, and is only in " + schema, "add and remove only optional fields")
+                : Findings.NONE;
+    }
+
+    private Findings fields(FieldDescriptor reader, FieldDescriptor writer) {
+        if (!encoding(reader).equals(encoding(writer))) {
+            return Findings.refusal(
+                    "is " + comparison.contrast(ProtoPrinter.typeName(reader, ""), ProtoPrinter.typeName(writer, "")),
+                    NEW_FIELD);
+        }
+        return switch (reader.getJavaType()) {
+            case MESSAGE -> pairs.compare(reader.getMessageType(), writer.getMessageType());
+            case STRING, BYTE_STRING -> Findings.NONE;
+            default -> labels(reader, writer);
+        };
+    }
+
+    /** Types of one encoding read each other's values. */
+    private static String encoding(FieldDescriptor field) {
+        return switch (field.getType()) {
+            case INT32, INT64, UINT32, UINT64, BOOL, ENUM -> "varint";
+            case SINT32, SINT64 -> "zigzag";
+            case STRING, BYTES -> "bytes";
+            case FIXED32, SFIXED32 -> "fixed32";
+            case FIXED64, SFIXED64 -> "fixed64";
+            case FLOAT, DOUBLE -> field.getType().name();
+            case MESSAGE, GROUP ->
+                field.isMapField()
+                        ? "map"
+                        : field.getType() + field.getMessageType().getFullName();
+        };
+    }
+
+    /** Repeated numbers may be packed, which a single number is not. */
+    private Findings labels(FieldDescriptor reader, FieldDescriptor writer) {
+        String read = ProtoPrinter.label(reader);
+        String written = ProtoPrinter.label(writer);
+        if (read.equals(written)) {
+            return Findings.NONE;
+        }
+        String problem = "is " + comparison.contrast(read, written);
+        return ProtoPrinter.hasLabel(reader) && ProtoPrinter.hasLabel(writer)
+                ? Findings.refusal(problem, NEW_FIELD)
+                : Findings.warning(problem + ", so values may be lost");
+    }
+
+    /** A record may have several of the moved fields set, and a oneof keeps only one. */
+    private Findings movedInto(OneofDescriptor oneOf, Descriptor writer, boolean isInBoth) {
+        List<String> moved = oneOf.getFields().stream()
+                .filter(field -> writer.findFieldByNumber(field.getNumber()) != null
+                        && writer.findFieldByNumber(field.getNumber()).getRealContainingOneof() == null)
+                .map(FieldDescriptor::getName)
+                .toList();
+        return moved.size() > (isInBoth ? 0 : 1)
+                ? Findings.refusal(
+                                "is a oneof with " + moved + " in " + comparison.reader()
+                                        + ", which are outside of it in " + comparison.writer(),
+                                "leave these fields where they were, and add fields with new numbers")
+                        .within(oneOf.getName())
+                : Findings.NONE;
+    }
+
+    private Findings lostFrom(OneofDescriptor reader, OneofDescriptor writer) {
+        Set<Integer> kept =
+                reader.getFields().stream().map(FieldDescriptor::getNumber).collect(Collectors.toSet());
+        return writer.getFields().stream()
+                .filter(field -> !kept.contains(field.getNumber()))
+                .map(field -> Findings.refusal(
+                                "is in the oneof " + writer.getName() + " in " + comparison.writer() + ", but not in "
+                                        + comparison.reader(),
+                                comparison.cure("keep it in the oneof", "add it outside of the oneof"))
+                        .within(field.getName()))
+                .reduce(Findings.NONE, Findings::and);
+    }
+}

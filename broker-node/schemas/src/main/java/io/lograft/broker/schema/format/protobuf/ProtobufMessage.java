@@ -1,0 +1,141 @@
+package io.lograft.broker.schema.format.protobuf;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.Message;
+import io.lograft.broker.schema.format.DecodeException;
+import io.lograft.broker.schema.format.SchemaEnvelope;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The message in a record: its type, which the record names by a path of indexes, and its bytes.
+ *
+ * <p>Serializers disagree about the path. Python's counts the entry types of maps, JavaScript's does not, and KafkaJS
+ * writes none. So a record is read in each of these ways, until its bytes fit.
+ */
+record ProtobufMessage(Descriptor type, ByteBuffer bytes) {
+    private static final int PATH_MAX = 100;
+
+    /** Throws the failure of the likeliest reading if none fits. */
+    static ProtobufMessage fitting(FileDescriptor file, SchemaEnvelope envelope, ProtobufWire.Purpose purpose)
+            throws IOException {
+        IOException likeliest = null;
+        List<ProtobufMessage> readings = new ArrayList<>();
+        try {
+            readings.addAll(byPath(file, envelope));
+        } catch (IOException noPath) {
+            likeliest = noPath;
+        }
+        if (envelope.afterIdInHeader() == null && !file.getMessageTypes().isEmpty()) {
+            readings.add(new ProtobufMessage(file.getMessageTypes().getFirst(), envelope.payload()));
+        }
+        for (ProtobufMessage reading : readings) {
+            try {
+                ProtobufWire.check(reading.type, reading.bytes, purpose);
+                return reading;
+            } catch (IOException misfit) {
+                likeliest = likeliest == null ? misfit : likeliest;
+            }
+        }
+        throw likeliest;
+    }
+
+    /** Looks at the bytes only if the path leaves a doubt. */
+    static Descriptor typeOf(FileDescriptor file, SchemaEnvelope envelope) throws IOException {
+        List<ProtobufMessage> readings;
+        try {
+            readings = byPath(file, envelope);
+        } catch (IOException noPath) {
+            readings = List.of();
+        }
+        return (readings.size() == 1 ? readings.getFirst() : fitting(file, envelope, ProtobufWire.Purpose.VALIDATION))
+                .type;
+    }
+
+    /** The path is a count and indexes. A count of zero stands for the first message. */
+    private static List<ProtobufMessage> byPath(FileDescriptor file, SchemaEnvelope envelope) throws IOException {
+        boolean isPrefix = envelope.afterIdInHeader() == null;
+        CodedInputStream in =
+                CodedInputStream.newInstance((isPrefix ? envelope.payload() : envelope.afterIdInHeader()).slice());
+        int count = in.isAtEnd() ? 0 : in.readSInt32();
+        if (count < 0 || count > PATH_MAX) {
+            throw new DecodeException("the path to its message type is malformed");
+        }
+        int[] path = new int[Math.max(1, count)];
+        for (int level = 0; level < count; level++) {
+            path[level] = in.readSInt32();
+        }
+        ByteBuffer bytes = envelope.payload().slice().position(isPrefix ? in.getTotalBytesRead() : 0);
+        List<ProtobufMessage> readings = Stream.of(
+                        at(file, path, type -> true), at(file, path, ProtobufMessage::isDeclared))
+                .flatMap(Optional::stream)
+                .filter(ProtobufMessage::isDeclared)
+                .distinct()
+                .map(type -> new ProtobufMessage(type, bytes))
+                .toList();
+        if (readings.isEmpty()) {
+            throw new DecodeException("the schema has no message type at index "
+                    + IntStream.of(path).mapToObj(Integer::toString).collect(Collectors.joining(".")));
+        }
+        return readings;
+    }
+
+    private static Optional<Descriptor> at(FileDescriptor file, int[] path, Predicate<Descriptor> isCounted) {
+        Optional<Descriptor> type = Optional.empty();
+        for (int index : path) {
+            List<Descriptor> choices = type.map(Descriptor::getNestedTypes).orElseGet(file::getMessageTypes);
+            type = index < 0
+                    ? Optional.empty()
+                    : choices.stream().filter(isCounted).skip(index).findFirst();
+            if (type.isEmpty()) {
+                break;
+            }
+        }
+        return type;
+    }
+
+    private static boolean isDeclared(Descriptor type) {
+        return !type.getOptions().getMapEntry();
+    }
+
+    /** The path and the bytes, as they follow a schema's id. */
+    byte[] withPath() throws IOException {
+        Deque<Integer> path = new ArrayDeque<>();
+        for (Descriptor level = type; level != null; level = level.getContainingType()) {
+            path.addFirst(level.getIndex());
+        }
+        if (path.size() == 1 && path.getFirst() == 0) {
+            path.clear();
+        }
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        CodedOutputStream out = CodedOutputStream.newInstance(all);
+        out.writeSInt32NoTag(path.size());
+        for (int index : path) {
+            out.writeSInt32NoTag(index);
+        }
+        out.writeRawBytes(ByteString.copyFrom(bytes.slice()));
+        out.flush();
+        return all.toByteArray();
+    }
+
+    Message parsed() throws IOException {
+        return DynamicMessage.newBuilder(type)
+                .mergeFrom(CodedInputStream.newInstance(bytes.slice()))
+                .buildPartial();
+    }
+}

@@ -1,0 +1,188 @@
+package io.lograft.broker.schema.format.avro;
+
+import static io.lograft.broker.schema.format.Schemas.backward;
+import static io.lograft.broker.schema.format.Schemas.envelope;
+import static io.lograft.broker.schema.format.Schemas.json;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lograft.broker.schema.format.CompatibilityPolicy;
+import io.lograft.broker.schema.format.InvalidSchemaException;
+import io.lograft.broker.schema.format.ParsedSchema;
+import io.lograft.broker.schema.format.SchemaFormat;
+import io.lograft.broker.schema.format.SchemaLimits;
+import io.lograft.broker.schema.format.SchemaSource;
+import io.lograft.broker.schema.format.Verdict;
+import io.lograft.broker.schema.format.parser.SchemaParser;
+import java.util.List;
+import java.util.Random;
+import org.apache.avro.Schema;
+import org.apache.avro.SchemaCompatibility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+public final class AvroSchemaTest {
+    public static final String ORDER = json("""
+            {'type':'record','name':'shop.Order','fields':[
+             {'name':'to','type':['null',{'type':'record','name':'Address','fields':[{'name':'city','type':'string'}]}]},
+             {'name':'counts','type':{'type':'map','values':{'type':'array','items':'double'}}},
+             {'name':'state','type':{'type':'enum','name':'State','symbols':['NEW','PAID']}},
+             {'name':'placed','type':{'type':'long','logicalType':'timestamp-millis'}},
+             {'name':'total','type':{'type':'fixed','name':'Total','size':4,'logicalType':'decimal','precision':8,'scale':2}},
+             {'name':'gift','type':'boolean','default':false}]}
+            """);
+    public static final String ORDER_JSON = json("{'to':{'city':'Köln'},'counts':{'a':[1.5],'b':[]},'state':'PAID',"
+            + "'placed':'2023-11-14T22:13:20.123Z','total':-12.50,'gift':false}");
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            true  | 'string' | {'type':'string'}
+            true  | {'type':'fixed','name':'a.F','size':1} | {'size':1,'namespace':'a','name':'F','type':'fixed'}
+            true  | {'type':'int','a':1,'b':2.0} | {'type':'int','b':2,'a':1}
+            false | 'long' | {'type':'long','logicalType':'timestamp-millis'}
+            """)
+    void meaningIgnoresHowASchemaIsWritten(boolean isSame, String one, String other) throws Exception {
+        assertThat(parsed(one).meaning().equals(parsed(other).meaning())).isEqualTo(isSame);
+    }
+
+    @Test
+    void aRedundantNamespaceChangesNothingButADefaultDoes() throws Exception {
+        String field = "{'name':'e','type':{'type':'enum','name':'E',%s'symbols':['A','B']},'default':'%s'}";
+        String meaning = record(field.formatted("", "A")).meaning();
+
+        assertThat(record(field.formatted("'namespace':'shop',", "A")).meaning())
+                .isEqualTo(meaning);
+        assertThat(record(field.formatted("", "B")).meaning()).isNotEqualTo(meaning);
+    }
+
+    @Test
+    void anInvalidDefaultIsRefusedOnlyInANewSchema() throws Exception {
+        String text = json("{'type':'record','name':'Order','fields':[{'name':'n','type':'int','default':null}]}");
+        assertThatThrownBy(() -> parsed(text)).hasMessageContaining("Invalid default for field n");
+
+        ParsedSchema stored = SchemaParser.ofStored(SchemaFormat.AVRO, text, List.of());
+        assertThat(backward(record("{'name':'n','type':'long'}"), stored).isCompatible())
+                .isTrue();
+        ParsedSchema referring = SchemaParser.ofStored(
+                SchemaFormat.AVRO, json("['null','Order']"), List.of(new SchemaSource("Order", text)));
+        assertThat(referring.textIn("resolved")).contains("\"fields\"");
+    }
+
+    @Test
+    void aRefusalNamesFieldVersionAndCure() throws Exception {
+        String nested = "{'name':'to','type':['null',{'type':'record','name':'record','fields':[%s]}]}";
+        ParsedSchema without = record(nested.formatted(""));
+        ParsedSchema with = record(nested.formatted("{'name':'zip','type':'int'}"));
+
+        assertThat(backward(with, without).refusals())
+                .containsExactly("field 'to.zip' has no default in the new schema, and is missing from version 3;"
+                        + " give it a default");
+        assertThat(Verdict.forward(without, with, "version 3", CompatibilityPolicy.STRICT)
+                        .refusals())
+                .containsExactly("field 'to.zip' has no default in version 3, and is missing from the new schema;"
+                        + " keep the field, or first give it a default");
+    }
+
+    @Test
+    void anotherUnitOfTimePassesWithAWarning() throws Exception {
+        String field = "{'name':'at','type':{'type':'long','logicalType':'timestamp-%s'}}";
+        Verdict verdict = backward(record(field.formatted("micros")), record(field.formatted("millis")));
+
+        assertThat(verdict.isCompatible()).isTrue();
+        assertThat(verdict.warnings()).singleElement().asString().contains("'at'", "timestamp-micros");
+    }
+
+    @Test
+    void verdictsAreThoseOfAvro() throws Exception {
+        Random random = new Random(1);
+        int compatible = 0;
+        for (int round = 0; round < 2000; round++) {
+            long shape = random.nextLong();
+            String reader = json(type(new Random(shape), random, "n", true));
+            String writer = json(type(new Random(shape), random, "n", true));
+            boolean expected = SchemaCompatibility.checkReaderWriterCompatibility(
+                                    new Schema.Parser()
+                                            .setValidateDefaults(false)
+                                            .parse(reader),
+                                    new Schema.Parser()
+                                            .setValidateDefaults(false)
+                                            .parse(writer))
+                            .getType()
+                    == SchemaCompatibility.SchemaCompatibilityType.COMPATIBLE;
+            Verdict verdict = backward(
+                    SchemaParser.ofStored(SchemaFormat.AVRO, reader, List.of()),
+                    SchemaParser.ofStored(SchemaFormat.AVRO, writer, List.of()));
+            assertThat(verdict.isCompatible()).as("%s reads %s", reader, writer).isEqualTo(expected);
+            compatible += expected ? 1 : 0;
+        }
+        assertThat(compatible).isBetween(400, 1600);
+    }
+
+    /** Two types of one {@code shape} differ where {@code noise} says so. */
+    private static String type(Random shape, Random noise, String name, boolean mayBeUnion) {
+        int kind = shape.nextInt(name.length() > 3 ? 3 : 8);
+        String inner = kind < 3 ? "" : type(shape, noise, name + "i", kind != 5);
+        String named = "'name':'" + name + (noise.nextInt(8) == 0 ? "x','aliases':['" + name + "']" : "'");
+        return switch (noise.nextInt(10) == 0 ? 0 : kind) {
+            case 0 ->
+                List.of("'int'", "'long'", "'float'", "'double'", "'string'", "'bytes'")
+                        .get(noise.nextInt(6));
+            case 1 -> "{'type':'fixed'," + named + ",'size':" + (1 + noise.nextInt(5) / 4) + "}";
+            case 2 ->
+                "{'type':'enum'," + named + ",'symbols':['A'"
+                        + List.of("]}", ",'B']}", "],'default':'A'}").get(noise.nextInt(3));
+            case 3 -> "{'type':'array','items':" + inner + "}";
+            case 4 -> "{'type':'map','values':" + inner + "}";
+            case 5 -> mayBeUnion && noise.nextInt(4) > 0 ? "['null'," + inner + "]" : inner;
+            default ->
+                "{'type':'record'," + named + ",'fields':[{'type':" + inner
+                        + List.of(",'name':'a'", ",'name':'b','aliases':['a']", ",'name':'c','default':0")
+                                .get(noise.nextInt(3))
+                        + "}]}";
+        };
+    }
+
+    @Test
+    void recursiveSchemasWorkAndDeepOnesAreRefused() throws Exception {
+        ParsedSchema list = record("{'name':'next','type':['null','Order']}");
+        assertThat(backward(list, record("{'name':'next','type':['null','Order']}")))
+                .isEqualTo(Verdict.COMPATIBLE);
+
+        assertThatThrownBy(() -> parsed("{'type':'array','items':".repeat(10_000) + "'int'" + "}".repeat(10_000)))
+                .hasMessageContaining("more than 100 levels");
+        assertThatThrownBy(() -> parsed(" ".repeat(SchemaLimits.BYTES_MAX) + "'int'"))
+                .isInstanceOfSatisfying(
+                        InvalidSchemaException.class,
+                        refused -> assertThat(refused.isTooLarge()).isTrue());
+    }
+
+    @Test
+    void encodesTheJsonThatItDecodes() throws Exception {
+        AvroSchema schema = (AvroSchema) parsed(ORDER);
+        byte[] payload = schema.payloadOf(ORDER_JSON.replace(json(",'gift':false"), ""), "");
+
+        assertThat(schema.render(envelope(payload), 1000).json()).isEqualTo(ORDER_JSON);
+        assertThatThrownBy(() -> schema.payloadOf(ORDER_JSON.replace("\"Köln\"", "5"), ""))
+                .hasMessage("a value is no string, in field 'to.city'");
+    }
+
+    @Test
+    void aPayloadThatDoesNotFitNamesItsField() throws Exception {
+        ParsedSchema schema = record("{'name':'n','type':'int'},{'name':'all','type':{'type':'array','items':'null'}}");
+
+        schema.check(envelope("020200"));
+        assertThatThrownBy(() -> schema.check(envelope("02020000"))).hasMessageContaining("1 bytes are left");
+        assertThatThrownBy(() -> schema.check(envelope("808080801000")))
+                .hasMessageContaining("for an int, in field 'n'");
+        assertThatThrownBy(() -> schema.check(envelope("028080808010"))).hasMessageContaining("far more values");
+    }
+
+    private static ParsedSchema record(String fields) throws InvalidSchemaException {
+        return parsed("{'type':'record','name':'shop.Order','fields':[" + fields + "]}");
+    }
+
+    private static ParsedSchema parsed(String text) throws InvalidSchemaException {
+        return SchemaParser.ofNew(SchemaFormat.AVRO, json(text), List.of());
+    }
+}
