@@ -48,7 +48,6 @@
     <!-- Avro's. Testcontainers and Kafka bring older parts, with which this databind does not load. -->
     <jackson.version>2.22.1</jackson.version>
     <jackson.annotations.version>2.22</jackson.annotations.version>
-    <wire.version>7.2.2</wire.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <!-- grpc-core brings it anyway; the console and the command line write JSON with it. -->
     <gson.version>2.14.0</gson.version>
@@ -158,18 +157,10 @@
           <exclusion><groupId>com.ethlo.time</groupId><artifactId>itu</artifactId></exclusion>
         </exclusions>
       </dependency>
-      <!-- Of Avro and Wire only the parsers of schemas are used: no container files, and no code generators. -->
+      <!-- Avro's container files are not used. -->
       <dependency>
         <groupId>org.apache.avro</groupId><artifactId>avro</artifactId><version>${avro.version}</version>
         <exclusions><exclusion><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId></exclusion></exclusions>
-      </dependency>
-      <dependency>
-        <groupId>com.squareup.wire</groupId><artifactId>wire-schema-jvm</artifactId><version>${wire.version}</version>
-        <exclusions>
-          <exclusion><groupId>com.google.guava</groupId><artifactId>guava</artifactId></exclusion>
-          <exclusion><groupId>com.palantir.javapoet</groupId><artifactId>javapoet</artifactId></exclusion>
-          <exclusion><groupId>com.squareup</groupId><artifactId>kotlinpoet-jvm</artifactId></exclusion>
-        </exclusions>
       </dependency>
       <!-- The calls to S3 block, so the SDK's client on Netty is left out. -->
       <dependency>

@@ -5,11 +5,21 @@ import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.SchemaAdmin;
 import io.lograft.model.SchemaDefinition;
+import io.lograft.model.SchemaReference;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** For validation.sh: {@code BOOTSTRAP BROKER_PID RECORDS ROUNDS}. Prints what, figure and value, with tabs between. */
 public final class ValidationCost {
+    private static final int TOPICS = 1_000;
+    private static final int BATCHES = 4_000;
+    private static final int BATCH_RECORDS = 100;
+
     private static final String SCHEMA = """
             {"type": "record", "name": "Order", "fields": [
               {"name": "id", "type": "long"}, {"name": "customer", "type": "string"}, {"name": "city", "type": "string"},
@@ -37,6 +47,58 @@ public final class ValidationCost {
                     }
                     cluster.admin().deleteTopic(topic);
                 }
+            }
+            manyTopics(cluster, broker);
+        }
+    }
+
+    /** Each topic has its own schema, which imports one file of 200 KB. A key is not validated, which gives the baseline. */
+    private static void manyTopics(Lograft cluster, ProcessHandle broker) {
+        SchemaAdmin schemas = cluster.admin().schemas();
+        String common = IntStream.range(0, 200)
+                .mapToObj(type -> "message C" + type + " { optional string a = 1; } // " + "word ".repeat(190) + "\n")
+                .collect(Collectors.joining());
+        schemas.register("common.proto", SchemaDefinition.of("PROTOBUF", common));
+        List<byte[]> values = IntStream.range(0, TOPICS)
+                .parallel()
+                .mapToObj(topic -> prepareImporting(cluster, topic))
+                .toList();
+        try (Producer producer = cluster.producer()) {
+            writeInTurn(producer, values, true);
+            for (int count : List.of(8, TOPICS)) {
+                for (boolean isValidated : List.of(false, true)) {
+                    long brokerNs = cpuNs(broker);
+                    writeInTurn(producer, values.subList(0, count), isValidated);
+                    String what = (isValidated ? "payload, " : "none, ") + count + " topics";
+                    print(what, "broker", (cpuNs(broker) - brokerNs) / (BATCHES * BATCH_RECORDS));
+                }
+            }
+        }
+    }
+
+    private static byte[] prepareImporting(Lograft cluster, int topic) {
+        cluster.admin().createTopic(NewTopic.of("t" + topic).withConfig("value.schema.validation", "payload"));
+        SchemaDefinition schema = SchemaDefinition.of(
+                        "PROTOBUF", "import 'common.proto'; message M" + topic + " { optional C0 c = 1; }")
+                .withReferences(List.of(new SchemaReference("common.proto", "common.proto", 1)));
+        int id = cluster.admin().schemas().register("t" + topic + "-value", schema).id();
+        // The message index, and a string of 90 bytes within the field.
+        return ByteBuffer.allocate(100).put((byte) 0).putInt(id).put(new byte[] {0, 10, 92, 10, 90}).array();
+    }
+
+    /** Eight batches are on their way at a time, however many topics there are. */
+    private static void writeInTurn(Producer producer, List<byte[]> values, boolean isValidated) {
+        List<CompletableFuture<?>> sent = new ArrayList<>();
+        for (int batch = 1; batch <= BATCHES; batch++) {
+            int topic = batch % values.size();
+            byte[] bytes = values.get(topic);
+            ProducerRecord record = ProducerRecord.of("t" + topic, isValidated ? null : bytes, isValidated ? bytes : null);
+            for (int count = 0; count < BATCH_RECORDS; count++) {
+                sent.add(producer.send(record));
+            }
+            if (batch % 8 == 0) {
+                sent.forEach(CompletableFuture::join);
+                sent.clear();
             }
         }
     }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # What schema validation costs: the CPU time of one broker and of a producer for each record, without validation, by id
-# and of the payload.
+# and of the payload. Then what validating payloads costs over 8 topics and over 1,000.
 #
 #   RECORDS=2000000   in each round
 #   ROUNDS=3          after one that warms up

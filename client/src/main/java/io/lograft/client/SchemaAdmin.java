@@ -9,6 +9,7 @@ import io.lograft.proto.v1.AlterSchemaConfigRequest;
 import io.lograft.proto.v1.CheckSchemaRequest;
 import io.lograft.proto.v1.CheckSchemaResponse;
 import io.lograft.proto.v1.DeleteSchemaRequest;
+import io.lograft.proto.v1.DeleteSchemaResponse;
 import io.lograft.proto.v1.DescribeSchemaConfigRequest;
 import io.lograft.proto.v1.DescribeSchemaConfigResponse;
 import io.lograft.proto.v1.FindSchemaRequest;
@@ -21,6 +22,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 /**
  * The cluster's schema registry.
@@ -37,6 +40,8 @@ import java.util.function.Function;
 public final class SchemaAdmin {
     /** A broker waits this long for the leader of the registry's topic. */
     private static final Duration BROKER_TIME = Duration.ofSeconds(25);
+
+    private static final int STALLS_MAX = 3;
 
     private final AdminCalls calls;
 
@@ -68,7 +73,7 @@ public final class SchemaAdmin {
     /** A version is deleted softly first. It is then still served by its id, until it is deleted permanently. */
     public enum Deletion {
         SOFT,
-        /** Refused with UNSAFE_CHANGE while retained records may use the schema. */
+        /** Refused with UNSAFE_CHANGE while retained records may use the schema. Waits while the topics are searched. */
         PERMANENT,
         /** Permanent, even if records can then no longer be decoded. */
         FORCED
@@ -151,8 +156,7 @@ public final class SchemaAdmin {
     }
 
     /**
-     * Tells whether the schema reads every record that a topic still has. The broker reads the topic for up to 10 s.
-     * If that is not enough, a reason says so, and the next call continues.
+     * Tells whether the schema reads every record that a topic still has. It waits while the broker reads the topic.
      */
     public Compatibility checkAgainstTopic(String subject, SchemaDefinition schema, String topic) {
         if (topic.isEmpty()) {
@@ -162,11 +166,11 @@ public final class SchemaAdmin {
     }
 
     private Compatibility check(CheckSchemaRequest.Builder request, String subject, SchemaDefinition schema) {
-        CheckSchemaResponse answer = ask(
-                SchemaServiceGrpc.getCheckSchemaMethod(),
-                request.setSubject(subject)
-                        .setContent(WireSchemas.message(schema))
-                        .build());
+        CheckSchemaRequest whole = request.setSubject(subject)
+                .setContent(WireSchemas.message(schema))
+                .build();
+        CheckSchemaResponse answer = searching(
+                () -> ask(SchemaServiceGrpc.getCheckSchemaMethod(), whole), CheckSchemaResponse::getUnreadCount);
         return new Compatibility(answer.getReasonsList(), answer.getWarningsList());
     }
 
@@ -224,10 +228,34 @@ public final class SchemaAdmin {
                 .setPermanent(deletion != Deletion.SOFT)
                 .setForce(deletion == Deletion.FORCED)
                 .build();
+
+        DeleteSchemaRequest continuing =
+                request.toBuilder().setMayContinue(true).build();
+        DeleteSchemaResponse answer = searching(() -> delete(continuing), DeleteSchemaResponse::getUnreadCount);
+        // If the search has stalled, the plain request gets the refusal that names the topics.
+        return (answer.getUnreadCount() == 0 ? answer : delete(request)).getVersionsList();
+    }
+
+    private DeleteSchemaResponse delete(DeleteSchemaRequest request) {
         return AdminCalls.join(calls.callLongRunning(
                 AdminCalls.once(SchemaServiceGrpc.getDeleteSchemaMethod(), request, ErrorCode.UNKNOWN_SCHEMA),
                 BROKER_TIME,
-                answer -> answer == null ? List.of() : answer.getVersionsList()));
+                answer -> answer == null ? DeleteSchemaResponse.getDefaultInstance() : answer));
+    }
+
+    /** A broker searches for 10 s in each call. This repeats the call until the search ends, or gets no closer to its end. */
+    static <R> R searching(Supplier<R> call, ToLongFunction<R> unreadCount) {
+        long least = Long.MAX_VALUE;
+        int stallCount = 0;
+        while (true) {
+            R answer = call.get();
+            long unread = unreadCount.applyAsLong(answer);
+            stallCount = unread < least ? 0 : stallCount + 1;
+            least = Math.min(least, unread);
+            if (unread == 0 || stallCount == STALLS_MAX) {
+                return answer;
+            }
+        }
     }
 
     /**

@@ -24,7 +24,7 @@ public record SchemaTransfer(List<SchemaVersion> versions, Map<String, Map<Strin
      * What an import has done.
      *
      * @param changedCount the versions and configs that were new or have changed
-     * @param notes sentences about versions that have another schema here, and were left as they are
+     * @param notes sentences about versions that had another schema here, and have moved to another subject
      */
     public record Outcome(int changedCount, List<String> notes) {
         public static final Outcome NOTHING = new Outcome(0, List.of());

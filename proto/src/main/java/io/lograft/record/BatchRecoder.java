@@ -54,12 +54,21 @@ public final class BatchRecoder {
      * @param plainBytesMax bound on the decompressed size of the records, all of which are held in memory
      */
     public Recoded recode(RecordBatch batch, int plainBytesMax) {
+        if (batch.decompressed(plainBytesMax)
+                .filter(kept -> kept.size() > ORDINARY_BYTES_MAX)
+                .isPresent()) {
+            return recodeLarge(batch, plainBytesMax);
+        }
         Recoded ordinary = recodeWithin(batch, Math.min(plainBytesMax, ORDINARY_BYTES_MAX));
         if (ordinary.fault()
                 .filter(fault -> fault.code() == ErrorCode.RECORD_TOO_LARGE)
                 .isEmpty()) {
             return ordinary;
         }
+        return recodeLarge(batch, plainBytesMax);
+    }
+
+    private Recoded recodeLarge(RecordBatch batch, int plainBytesMax) {
         synchronized (ONE_LARGE_BATCH) {
             return recodeWithin(batch, plainBytesMax);
         }
@@ -77,8 +86,13 @@ public final class BatchRecoder {
         String where = "batch at offset " + header.baseOffset() + " ";
         Decompressed plain;
         try {
-            plain = Decompressed.of(
-                    from.get().codec().reader(packed, BatchHeader.SIZE_BYTES, packedSize), packedSize, plainBytesMax);
+            Optional<Decompressed> kept = batch.decompressed(plainBytesMax);
+            plain = kept.isPresent()
+                    ? kept.get()
+                    : Decompressed.of(
+                            from.get().codec().reader(packed, BatchHeader.SIZE_BYTES, packedSize),
+                            packedSize,
+                            plainBytesMax);
         } catch (TooLargeException e) {
             return failed(new BatchFault(ErrorCode.RECORD_TOO_LARGE, where + e.getMessage()));
         } catch (IOException e) {

@@ -205,7 +205,7 @@ class SchemaValidationTest {
 
         schemas.deleteSubject("kept-value", SchemaAdmin.Deletion.SOFT);
         assertThatThrownBy(() -> schemas.deleteSubject("kept-value", SchemaAdmin.Deletion.PERMANENT))
-                .hasMessageContaining("records of topics copy, kept use the schema");
+                .hasMessageContaining("records of topic kept use the schema");
         sdk.admin().deleteTopic("copy");
         operator.runs("topic create copy --partitions 2");
         sdk.admin().deleteRecords(Map.of(new TopicPartition("kept", 0), 1L));

@@ -50,9 +50,11 @@ class SerializersTest {
         run(CONDA.resolve("protoc").toString(), "--include_imports", "-o" + descriptors(), "order.proto");
         brokers.start(directory);
         Operator operator = new Operator(brokers);
+        // KafkaJS writes its Protobuf notes without a message index.
         WRITERS.keySet()
-                .forEach(topic -> operator.runs(
-                        "topic create " + topic + " --partitions 1 --config value.schema.validation=payload"));
+                .forEach(topic ->
+                        operator.runs("topic create " + topic + " --partitions 1 --config value.schema.validation="
+                                + (topic.equals("notes") ? "id" : "payload")));
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
             SchemaAdmin schemas = cluster.admin().schemas();
             schemas.register("money.proto", protobufText("money.proto"));

@@ -24,12 +24,9 @@ import java.util.Optional;
 public final class ProduceCheck {
     /**
      * The most bytes that the records of a batch may expand to. A reader has the same bound, so that an accepted batch
-     * can be read; checking a batch takes no more memory than that, and only where its codec is changed.
+     * can be read; checking a batch takes no more memory than that, and only for another codec or for schemas.
      */
     public static final int PLAIN_BYTES_MAX = RecordCursor.DECOMPRESSED_BYTES_MAX;
-
-    /** A batch that expands to more is checked in a stream before it may take more memory. */
-    private static final int SHARED_PLAIN_BYTES_MAX = 4 << 20;
 
     private static final long NO_TIMESTAMP = -1;
 
@@ -65,7 +62,7 @@ public final class ProduceCheck {
     /** The view of a batch to give to {@link #finish} and to the schemas, so that both share one decompression. */
     public RecordBatch forAllChecks(RecordBatch batch) {
         boolean isReadTwice = rules.schemas().checksAnything() && batch.header().codecBits() != Compression.NONE.bits();
-        return isReadTwice ? batch.decompressedOnce(SHARED_PLAIN_BYTES_MAX) : batch;
+        return isReadTwice ? batch.decompressedOnce(PLAIN_BYTES_MAX) : batch;
     }
 
     /** Checks the records of a batch in which {@link #checkFrame} found nothing, and gives it the topic's codec. */

@@ -66,6 +66,8 @@ class ProduceCheckTest {
         bytes.put(BatchHeader.SIZE_BYTES, new byte[bytes.limit() - BatchHeader.SIZE_BYTES]);
 
         assertThat(check.finish(shared, NOW).fault()).isEmpty();
+        assertThat(check("compression.type", "uncompressed").finish(shared, NOW).fault())
+                .isEmpty();
         RecordCursor records = shared.records();
         for (int i = 0; i < 20; i++) {
             assertThat(records.advance()).isTrue();

@@ -72,7 +72,7 @@ public final class RecordDecoder {
                     id, "it has " + size + " bytes, and at most " + payloadBytesMax + " are decoded", false);
         }
         try {
-            return render(schemas.find(topic, part, envelope), envelope);
+            return render(schemas.find(SchemaEnvelope.topicOf(topic, headers), part, envelope), envelope);
         } catch (IOException failure) {
             return new DecodedPart.Undecoded(id, failure.getMessage(), !(failure instanceof DecodeException));
         }

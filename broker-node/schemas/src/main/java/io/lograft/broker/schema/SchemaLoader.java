@@ -31,7 +31,7 @@ final class SchemaLoader {
     private final SchemaLookup lookup;
     private final LongSupplier clockNs;
     private final long startNs;
-    private final Set<SchemaReference> seen = new HashSet<>();
+    private final Set<String> seen = new HashSet<>();
 
     /** Each source comes after those that it refers to. */
     private final List<SchemaSource> sources = new ArrayList<>();
@@ -85,7 +85,7 @@ final class SchemaLoader {
         for (SchemaReference written : found.definition().references()) {
             // A reference without a context stays in that of its schema.
             String subject = (written.subject().startsWith(":.") ? "" : found.context()) + written.subject();
-            if (!seen.add(new SchemaReference(written.name(), subject, written.version()))) {
+            if (!seen.add(written.name())) {
                 continue;
             }
             if (seen.size() > SchemaLimits.REFERENCES_MAX) {

@@ -158,7 +158,9 @@ public final class ForeignRegistry {
     }
 
     private Map<String, String> configOf(String owner, List<String> notes) throws IOException {
-        JsonObject json = find(owner.isEmpty() ? "/config" : "/config/" + encoded(owner))
+        // The global context is not copied, so each context gets what it inherits from there.
+        String query = SubjectName.parse(owner).isContext() ? "?defaultToGlobal=true" : "";
+        JsonObject json = find((owner.isEmpty() ? "/config" : "/config/" + encoded(owner)) + query)
                 .map(JsonElement::getAsJsonObject)
                 .orElseGet(JsonObject::new);
         RestJson.unsupportedSettings(json)

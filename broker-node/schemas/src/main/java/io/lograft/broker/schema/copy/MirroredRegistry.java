@@ -14,11 +14,14 @@ import io.lograft.model.SchemaTransfer;
 import io.lograft.record.DecodedRecord;
 import io.lograft.record.RecordBatch;
 import io.lograft.record.RecordCursor;
+import io.lograft.record.RecordHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -78,31 +81,35 @@ public final class MirroredRegistry {
     private Set<Use> unknownUses(String topic, List<RecordBatch> batches) {
         RegistryImage image = store.image();
         Set<Use> unknown = new HashSet<>();
+        Map<String, Set<String>> contexts = new HashMap<>();
         for (RecordPart part : RecordPart.values()) {
-            SubjectName subject = SubjectName.parse(part.subject(topic));
-            Set<String> contexts = contextsOf(image, subject);
-            idsIn(part, batches).stream()
-                    .filter(id -> isUnknown(image, contexts, id))
-                    .forEach(id -> unknown.add(new Use(id, subject.name())));
+            usesIn(topic, part, batches).stream()
+                    .filter(use -> isUnknown(
+                            image,
+                            contexts.computeIfAbsent(use.subject, name -> contextsOf(image, SubjectName.parse(name))),
+                            use.id))
+                    .forEach(unknown::add);
         }
         return unknown;
     }
 
     /** Numbers and GUIDs. A batch that cannot be read has none, and no consumer can read it either. */
-    private static Set<String> idsIn(RecordPart part, List<RecordBatch> batches) {
-        Set<String> ids = new HashSet<>();
+    private static Set<Use> usesIn(String topic, RecordPart part, List<RecordBatch> batches) {
+        Set<Use> uses = new HashSet<>();
         for (RecordBatch batch : batches) {
             RecordCursor records = batch.records();
             while (records.advance()) {
                 DecodedRecord record = records.record();
                 if (part == RecordPart.KEY ? record.hasKey() : record.hasValue()) {
                     ByteBuffer bytes = part == RecordPart.KEY ? record.keyBuffer() : record.valueBuffer();
-                    SchemaEnvelope.of(part, bytes, record.headers())
-                            .ifPresent(envelope -> ids.add(envelope.schemaId()));
+                    List<RecordHeader> headers = record.headers();
+                    SchemaEnvelope.of(part, bytes, headers)
+                            .ifPresent(envelope -> uses.add(new Use(
+                                    envelope.schemaId(), part.subject(SchemaEnvelope.topicOf(topic, headers)))));
                 }
             }
         }
-        return ids;
+        return uses;
     }
 
     /** A consumer looks for an id in the contexts that have the topic's subject, and else in the default one. */

@@ -1,11 +1,25 @@
 package io.lograft.broker.schema.format;
 
+import java.util.ArrayList;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.function.BiFunction;
 
-/** Compares each pair of types once. A pair that is met again while it is compared passes, which ends recursion. */
+/**
+ * Compares each pair of types once. A pair that is met again while it is compared is assumed to pass, which ends
+ * recursion. If it then fails, the passes that may rest on the assumption are forgotten.
+ */
 public final class ComparedPairs<T> {
-    private final IdentityHashMap<T, IdentityHashMap<T, Findings>> known = new IdentityHashMap<>();
+    private static final class Pair {
+        /** Null until it is known. */
+        private Findings found;
+
+        private boolean isOpen;
+        private boolean isAssumed;
+    }
+
+    private final IdentityHashMap<T, IdentityHashMap<T, Pair>> known = new IdentityHashMap<>();
+    private final List<Pair> passed = new ArrayList<>();
     private final Comparison comparison;
     private final BiFunction<T, T, Findings> rules;
 
@@ -16,12 +30,25 @@ public final class ComparedPairs<T> {
 
     public Findings compare(T reader, T writer) {
         comparison.step();
-        IdentityHashMap<T, Findings> byWriter = known.computeIfAbsent(reader, first -> new IdentityHashMap<>(2));
-        Findings found = byWriter.putIfAbsent(writer, Findings.NONE);
-        if (found == null) {
-            found = rules.apply(reader, writer);
-            byWriter.put(writer, found);
+        Pair pair = known.computeIfAbsent(reader, first -> new IdentityHashMap<>(2))
+                .computeIfAbsent(writer, first -> new Pair());
+        if (pair.isOpen) {
+            pair.isAssumed = true;
+            return Findings.NONE;
         }
-        return found;
+        if (pair.found == null) {
+            int passedBefore = passed.size();
+            pair.isOpen = true;
+            pair.found = rules.apply(reader, writer);
+            pair.isOpen = false;
+            if (pair.found.isCompatible()) {
+                passed.add(pair);
+            } else if (pair.isAssumed) {
+                while (passed.size() > passedBefore) {
+                    passed.removeLast().found = null;
+                }
+            }
+        }
+        return pair.found;
     }
 }

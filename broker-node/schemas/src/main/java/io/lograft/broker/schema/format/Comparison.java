@@ -54,6 +54,7 @@ public final class Comparison {
     }
 
     public void step() {
+        AbandonedWork.check();
         if (++steps > STEPS_MAX) {
             throw new TooLong();
         }

@@ -24,8 +24,13 @@ public abstract class ParsedSchema {
      */
     public abstract String meaning();
 
-    /** The text as it came. A Protobuf descriptor is printed as .proto text. */
+    /** The text to store and to serve. It is the one that came, unless clients need another, and has the same meaning. */
     public abstract String text();
+
+    /** How much text this object stands for, without its {@link SharedImports}. */
+    public int ownChars() {
+        return text().length();
+    }
 
     /**
      * The text in the form that the API's parameter {@code format} names: {@code serialized} for a Protobuf

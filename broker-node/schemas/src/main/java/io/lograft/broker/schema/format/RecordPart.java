@@ -1,7 +1,5 @@
 package io.lograft.broker.schema.format;
 
-import java.util.Locale;
-
 /** The parts of a record that can have a schema. */
 public enum RecordPart {
     KEY("__key_schema_id"),
@@ -20,6 +18,6 @@ public enum RecordPart {
 
     /** The subject under which serializers register this part's schemas by default. */
     public String subject(String topic) {
-        return topic + "-" + name().toLowerCase(Locale.ROOT);
+        return topic + (this == KEY ? "-key" : "-value");
     }
 }

@@ -5,10 +5,13 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.regex.Pattern;
 
 /**
  * Confluent's wire format: a schema's id, and the payload.
@@ -21,6 +24,11 @@ import java.util.UUID;
  * @param afterIdInHeader the rest of the header; null if the id is a prefix
  */
 public record SchemaEnvelope(int number, UUID guid, ByteBuffer afterIdInHeader, ByteBuffer payload) {
+    /** Those of the dead letters of queues, of Kafka Connect and of Kafka Streams. */
+    private static final Set<String> ORIGIN_HEADERS =
+            Set.of("__dlq.errors.topic", "__connect.errors.topic", "__streams.errors.topic");
+
+    private static final Pattern TOPIC = Pattern.compile("[\\w.-]{1,249}");
     private static final byte NUMBER = 0;
     private static final byte GUID = 1;
     private static final int PREFIX_BYTES = 1 + Integer.BYTES;
@@ -38,6 +46,17 @@ public record SchemaEnvelope(int number, UUID guid, ByteBuffer afterIdInHeader, 
         }
         int number = numberIn(bytes);
         return number <= 0 ? Optional.empty() : Optional.of(new SchemaEnvelope(number, null, null, afterNumber(bytes)));
+    }
+
+    /** The topic whose subjects tell the context of a record's ids. For a dead letter it is the one that it came from. */
+    public static String topicOf(String topic, List<RecordHeader> headers) {
+        for (RecordHeader header : headers.reversed()) {
+            if (ORIGIN_HEADERS.contains(header.key()) && header.value() != null) {
+                String origin = new String(header.value(), StandardCharsets.UTF_8);
+                return TOPIC.matcher(origin).matches() ? origin : topic;
+            }
+        }
+        return topic;
     }
 
     private static Optional<SchemaEnvelope> ofHeader(ByteBuffer id, ByteBuffer payload) {

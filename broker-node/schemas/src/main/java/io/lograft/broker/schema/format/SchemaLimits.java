@@ -17,11 +17,7 @@ public final class SchemaLimits {
 
     public static void check(SchemaFormat format, String text, List<SchemaSource> references)
             throws InvalidSchemaException {
-        int size = text.getBytes(StandardCharsets.UTF_8).length;
-        if (size > BYTES_MAX) {
-            throw InvalidSchemaException.tooLarge("it has " + size + " bytes, and the limit is " + BYTES_MAX
-                    + "; move some of its types into references");
-        }
+        checkSize(text);
         if (references.size() > REFERENCES_MAX) {
             throw new InvalidSchemaException("it has more than " + REFERENCES_MAX + " references, counting theirs");
         }
@@ -34,6 +30,14 @@ public final class SchemaLimits {
         if (depth(text, format == SchemaFormat.PROTOBUF ? "\"'" : "\"") > DEPTH_MAX) {
             throw new InvalidSchemaException("it is nested more than " + DEPTH_MAX
                     + " levels deep; give the inner types names, and refer to them");
+        }
+    }
+
+    public static void checkSize(String text) throws InvalidSchemaException {
+        int size = text.getBytes(StandardCharsets.UTF_8).length;
+        if (size > BYTES_MAX) {
+            throw InvalidSchemaException.tooLarge("it has " + size + " bytes, and the limit is " + BYTES_MAX
+                    + "; move some of its types into references");
         }
     }
 

@@ -2,9 +2,9 @@ package io.lograft.broker.schema.grpc;
 
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.schema.format.Verdict;
 import io.lograft.broker.schema.registry.ConfigChange;
 import io.lograft.broker.schema.registry.Registration;
+import io.lograft.broker.schema.registry.RegistryException;
 import io.lograft.broker.schema.registry.RegistryFault;
 import io.lograft.broker.schema.registry.SchemaDeletion;
 import io.lograft.broker.schema.registry.SchemaSearch.Sight;
@@ -115,12 +115,13 @@ public final class SchemaServiceApi extends SchemaServiceGrpc.SchemaServiceImplB
         VersionName against = new VersionName(SubjectName.parse(request.getSubject()), request.getVersion());
         serve(client, caller -> {
             SchemaDefinition definition = WireSchemas.definition(request.getContent());
-            Verdict verdict = request.getTopic().isEmpty()
-                    ? reads.check(caller, against, definition)
+            RecordGuards.TopicVerdict found = request.getTopic().isEmpty()
+                    ? new RecordGuards.TopicVerdict(reads.check(caller, against, definition), 0)
                     : guards.checkAgainstTopic(caller, against.subject(), definition, request.getTopic());
             return CheckSchemaResponse.newBuilder()
-                    .addAllReasons(verdict.refusals())
-                    .addAllWarnings(verdict.warnings())
+                    .addAllReasons(found.verdict().refusals())
+                    .addAllWarnings(found.verdict().warnings())
+                    .setUnreadCount(found.unreadCount())
                     .build();
         });
     }
@@ -156,11 +157,17 @@ public final class SchemaServiceApi extends SchemaServiceGrpc.SchemaServiceImplB
                 request.getVersion(),
                 request.getPermanent(),
                 request.getForce());
-        serve(
-                client,
-                caller -> DeleteSchemaResponse.newBuilder()
-                        .addAllVersions(changes.delete(caller, deletion))
-                        .build());
+        serve(client, caller -> {
+            DeleteSchemaResponse.Builder answer = DeleteSchemaResponse.newBuilder();
+            try {
+                return answer.addAllVersions(changes.delete(caller, deletion)).build();
+            } catch (RegistryException refused) {
+                if (!request.getMayContinue() || refused.unreadCount() == 0) {
+                    throw refused;
+                }
+                return answer.setUnreadCount(refused.unreadCount()).build();
+            }
+        });
     }
 
     @Override

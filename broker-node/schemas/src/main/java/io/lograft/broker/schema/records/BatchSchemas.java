@@ -65,11 +65,11 @@ final class BatchSchemas {
         private final RecordPart part;
         private final SchemaRules.Part rules;
 
-        /** The records of a batch mostly have one schema. These are about that of the last record that passed. */
+        /** The records of a batch mostly have one schema. These are about that of the last record. */
         private SchemaEnvelope lastEnvelope;
 
-        private String lastSubject;
-        private Version lastVersion;
+        private List<Candidate> candidates;
+        private boolean hasLastPassed;
         private final Map<SchemaId, ParsedSchema> inUse = new HashMap<>();
 
         PartCheck(RecordPart part, SchemaRules.Part rules) {
@@ -87,17 +87,12 @@ final class BatchSchemas {
             if (envelope.isEmpty()) {
                 return because("names no schema; write it with a serializer that uses the schema registry");
             }
-            try {
-                return fault(envelope.get());
-            } catch (IOException | RegistryException misfit) {
-                return because("does not fit schema " + envelope.get().schemaId()
-                        + (lastVersion == null ? "" : " (" + lastVersion.name() + ")") + ": " + misfit.getMessage());
-            }
+            return fault(envelope.get());
         }
 
         /** The usual case of a check by id, decided without making an object. */
         private boolean repeatsLastId(DecodedRecord record, int size) {
-            return lastVersion != null
+            return hasLastPassed
                     && rules.depth() == SchemaRules.Depth.ID
                     && rules.naming() == SchemaRules.Naming.TOPIC
                     && record.headerCount() == 0
@@ -107,41 +102,66 @@ final class BatchSchemas {
                             size);
         }
 
-        private Optional<String> fault(SchemaEnvelope envelope) throws IOException {
-            boolean isAsBefore = lastVersion != null
-                    && envelope.hasIdOf(lastEnvelope)
-                    && (rules.naming() == SchemaRules.Naming.TOPIC
-                            || subject(lastVersion.id(), envelope).equals(lastSubject));
-            if (!isAsBefore) {
-                Optional<String> foreign = findVersion(envelope);
-                if (foreign.isPresent()) {
-                    mayBeOutdated = true;
-                    return foreign;
-                }
+        /** A record names no context, so it passes if it fits its subject's schema in any. */
+        private Optional<String> fault(SchemaEnvelope envelope) {
+            if (lastEnvelope == null || !envelope.hasIdOf(lastEnvelope)) {
+                lastEnvelope = envelope;
+                candidates = SchemaIds.candidates(image, envelope.schemaId()).stream()
+                        .map(Candidate::new)
+                        .toList();
             }
-            if (rules.depth() == SchemaRules.Depth.PAYLOAD) {
-                schema(lastVersion.id()).check(envelope);
-            }
-            return Optional.empty();
-        }
-
-        /** A record names no context, so its subject may be in any. */
-        private Optional<String> findVersion(SchemaEnvelope envelope) throws IOException {
-            lastVersion = null;
+            hasLastPassed = false;
+            String misfit = null;
             String problem = "is not in the registry";
-            for (Schema candidate : SchemaIds.candidates(image, envelope.schemaId())) {
-                String subject = subject(candidate.id(), envelope);
-                for (Version use : usesUnder(subject, candidate.id())) {
-                    if (!use.isDeleted()) {
-                        lastEnvelope = envelope;
-                        lastSubject = subject;
-                        lastVersion = use;
+            for (Candidate candidate : candidates) {
+                try {
+                    if (candidate.takes(envelope)) {
+                        hasLastPassed = true;
                         return Optional.empty();
                     }
+                    problem = "is no version of subject '" + candidate.subject + "', or a deleted one";
+                } catch (IOException | RegistryException failed) {
+                    misfit = misfit != null
+                            ? misfit
+                            : candidate
+                                            .version
+                                            .map(use -> " (" + use.name() + ")")
+                                            .orElse("") + ": " + failed.getMessage();
                 }
-                problem = "is no version of subject '" + subject + "', or a deleted one";
             }
-            return because("names schema " + envelope.schemaId() + ", which " + problem);
+            mayBeOutdated |= misfit == null || image.contexts().size() > 1;
+            return because(
+                    misfit == null
+                            ? "names schema " + envelope.schemaId() + ", which " + problem
+                            : "does not fit schema " + envelope.schemaId() + misfit);
+        }
+
+        /** A schema that an id may stand for, with what was found out for the last record. */
+        private final class Candidate {
+            private final SchemaId id;
+            private String subject;
+            private Optional<Version> version = Optional.empty();
+
+            Candidate(Schema schema) {
+                this.id = schema.id();
+            }
+
+            /** False if it is no version of the record's subject. Throws if the payload does not fit. */
+            boolean takes(SchemaEnvelope envelope) throws IOException {
+                String wanted = (subject != null && rules.naming() == SchemaRules.Naming.TOPIC)
+                        ? subject
+                        : subject(id, envelope);
+                if (!wanted.equals(subject)) {
+                    subject = wanted;
+                    version = usesUnder(subject, id).stream()
+                            .filter(use -> !use.isDeleted())
+                            .findFirst();
+                }
+                if (version.isPresent() && rules.depth() == SchemaRules.Depth.PAYLOAD) {
+                    schema(id).check(envelope);
+                }
+                return version.isPresent();
+            }
         }
 
         private List<Version> usesUnder(String subject, SchemaId id) {

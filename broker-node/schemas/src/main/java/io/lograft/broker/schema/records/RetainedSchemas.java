@@ -4,6 +4,7 @@ import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.schema.format.RecordPart;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.broker.schema.records.StoredRecords.Extent;
+import io.lograft.broker.schema.registry.RegistryException;
 import io.lograft.broker.schema.registry.RegistryFault;
 import io.lograft.broker.schema.registry.RegistryImage;
 import io.lograft.broker.schema.registry.RegistryRecord.Schema;
@@ -40,43 +41,46 @@ public final class RetainedSchemas {
      *
      * @param unread those that could not be read to their end, and may use them too
      * @param restorable deleted topics that a subject of the schemas is named after
+     * @param unreadCount the records that there was no time for
      */
-    public record Holders(SortedSet<String> using, SortedSet<String> unread, SortedSet<String> restorable) {}
+    public record Holders(
+            SortedSet<String> using, SortedSet<String> unread, SortedSet<String> restorable, long unreadCount) {}
 
     /**
      * The schemas of one topic's keys or values.
      *
      * @param unknownIds those that the registry does not have
      */
-    public record Content(List<Schema> schemas, SortedSet<String> unknownIds, boolean isComplete) {}
+    public record Content(List<Schema> schemas, SortedSet<String> unknownIds, boolean isComplete, long unreadCount) {}
 
-    private record Survey(Set<UsageIndex.Use> uses, SortedSet<String> unread) {}
+    private record Survey(Set<UsageIndex.Use> uses, SortedSet<String> unread, long unreadCount) {}
 
     public RetainedSchemas(StoredRecords records, Clock clock) {
         this.records = records;
         this.clock = clock;
     }
 
-    /** Searches all topics, because a record may have a schema of any subject. */
+    /** Searches all topics, because a record may have a schema of any subject. Those that the subjects are named after come
+     * first, and a find there ends the search. */
     public Holders holdersOf(RegistryImage image, Set<SchemaId> ids) {
         List<String> subjects = ids.stream()
                 .flatMap(id -> image.usesOf(id).stream())
                 .map(use -> use.name().subject().name())
                 .toList();
         Predicate<String> isNamed = topic -> subjects.stream().anyMatch(subject -> subject.startsWith(topic + "-"));
-        Survey survey = survey(image, Optional.empty(), isNamed);
+        Predicate<UsageIndex.Use> isFind =
+                use -> meant(image, use).stream().map(Schema::id).anyMatch(ids::contains);
+        Survey survey = survey(image, Optional.empty(), isNamed, isFind);
         return new Holders(
-                sorted(survey.uses.stream()
-                        .filter(use ->
-                                meant(image, use).stream().map(Schema::id).anyMatch(ids::contains))
-                        .map(UsageIndex.Use::topic)),
+                sorted(survey.uses.stream().filter(isFind).map(UsageIndex.Use::topic)),
                 survey.unread,
-                sorted(records.restorableTopics().stream().filter(isNamed)));
+                sorted(records.restorableTopics().stream().filter(isNamed)),
+                survey.unreadCount);
     }
 
     /** Throws {@link RegistryException} if the topic does not exist. */
     public Content contentOf(RegistryImage image, String topic, RecordPart part) {
-        Survey survey = survey(image, Optional.of(topic), topic::equals);
+        Survey survey = survey(image, Optional.of(topic), topic::equals, use -> false);
         List<UsageIndex.Use> uses =
                 survey.uses.stream().filter(use -> use.part() == part).toList();
         return new Content(
@@ -86,7 +90,8 @@ public final class RetainedSchemas {
                         .sorted(Comparator.comparing(Schema::id))
                         .toList(),
                 sorted(uses.stream().filter(use -> meant(image, use).isEmpty()).map(UsageIndex.Use::id)),
-                survey.unread.isEmpty());
+                survey.unread.isEmpty(),
+                survey.unreadCount);
     }
 
     private static List<Schema> meant(RegistryImage image, UsageIndex.Use use) {
@@ -94,7 +99,11 @@ public final class RetainedSchemas {
     }
 
     /** One search runs at a time, which bounds what the searches cost the cluster. */
-    private Survey survey(RegistryImage image, Optional<String> onlyTopic, Predicate<String> isLikely) {
+    private Survey survey(
+            RegistryImage image,
+            Optional<String> onlyTopic,
+            Predicate<String> isLikely,
+            Predicate<UsageIndex.Use> isFind) {
         long untilMs = clock.nowMs() + READ_MS_MAX;
         try {
             if (!searching.tryLock(READ_MS_MAX, TimeUnit.MILLISECONDS)) {
@@ -115,7 +124,11 @@ public final class RetainedSchemas {
             }
             Predicate<Extent> isFirst =
                     extent -> isLikely.test(extent.partition().topic());
-            read(image, extents.stream().filter(isFirst), untilMs);
+            List<Extent> likely = extents.stream().filter(isFirst).toList();
+            read(image, likely.stream(), untilMs);
+            if (likely.stream().flatMap(index::uses).anyMatch(isFind)) {
+                return result(likely);
+            }
             read(image, extents.stream().filter(isFirst.negate()), untilMs);
             return result(extents);
         } catch (LograftException failed) {
@@ -138,7 +151,11 @@ public final class RetainedSchemas {
                 extents.stream().flatMap(index::uses).collect(Collectors.toSet()),
                 sorted(extents.stream()
                         .filter(extent -> !index.isComplete(extent))
-                        .map(extent -> extent.partition().topic())));
+                        .map(extent -> extent.partition().topic())),
+                extents.stream()
+                        .flatMap(extent -> index.unread(extent).stream())
+                        .mapToLong(rest -> rest.endOffset() - rest.startOffset())
+                        .sum());
         if (survey.unread.isEmpty()) {
             index.forgetFindsInCompacted(extents);
         }

@@ -1,6 +1,7 @@
 package io.lograft.broker.schema.records;
 
 import io.lograft.broker.access.Caller;
+import io.lograft.broker.budget.MemoryUse;
 import io.lograft.broker.concurrent.BoundedTasks;
 import io.lograft.broker.schema.registry.ParsedSchemas;
 import io.lograft.broker.schema.registry.RegistryException;
@@ -24,7 +25,7 @@ public final class TopicValidation implements SchemaValidation {
     private final BoundedTasks reads;
 
     /** A cache of its own, so that the registry's clients cannot push the schemas of busy topics out. */
-    private final ParsedSchemas parsed = new ParsedSchemas();
+    private final ParsedSchemas parsed = new ParsedSchemas(MemoryUse.PARSED_SCHEMAS.bytesOfThisProcess());
 
     private final Offenders offenders = new Offenders();
 

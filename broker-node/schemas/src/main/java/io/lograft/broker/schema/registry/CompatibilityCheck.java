@@ -8,21 +8,24 @@ import io.lograft.model.SchemaDefinition;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Compares a new schema with versions of a subject, as that subject's settings demand. */
 public record CompatibilityCheck(RegistryImage image, SubjectName subject, ParsedSchemas parsed) {
     /** What a registration would find. A schema that the subject has already is compatible. */
     public Verdict ofRegistration(SchemaDefinition asked) {
-        SchemaDefinition definition = SchemaSearch.normalized(image, subject.context(), asked);
+        SchemaDefinition definition = understood(asked);
         return SchemaSearch.byContent(image, liveVersions(), definition, parsed).isPresent()
                 ? Verdict.COMPATIBLE
-                : ofNew(definition, ParsedSchemas.strictly(image, subject.context(), definition));
+                : ofNew(inheriting(definition), ParsedSchemas.strictly(image, subject.context(), definition));
     }
 
-    /** Compares with these versions, whether or not the level is transitive. */
+    /** Compares with those of these versions that are in the schema's group, whether or not the level is transitive. */
     public Verdict against(List<Version> versions, SchemaDefinition asked) {
-        SchemaDefinition definition = SchemaSearch.normalized(image, subject.context(), asked);
-        return compare(ParsedSchemas.strictly(image, subject.context(), definition), versions);
+        SchemaDefinition definition = understood(asked);
+        return compare(
+                ParsedSchemas.strictly(image, subject.context(), definition),
+                versions.stream().filter(inGroupOf(inheriting(definition))).toList());
     }
 
     /** Whether the schema reads the records of each of these, whatever the level. The keys name them in messages. */
@@ -37,15 +40,45 @@ public record CompatibilityCheck(RegistryImage image, SubjectName subject, Parse
 
     Verdict ofNew(SchemaDefinition definition, ParsedSchema candidate) {
         SubjectSettings settings = SubjectSettings.of(image, subject);
-        Optional<String> group = settings.group().flatMap(key -> SchemaMetadata.property(definition, key));
+
         List<Version> earlier = liveVersions().reversed().stream()
-                .filter(version -> group.isEmpty()
-                        || group.equals(SchemaMetadata.property(
-                                image.describe(version).definition(),
-                                settings.group().orElseThrow())))
+                .filter(inGroupOf(definition))
                 .limit(settings.level().isTransitive() ? Long.MAX_VALUE : 1)
                 .toList();
         return compare(candidate, earlier);
+    }
+
+    private Predicate<Version> inGroupOf(SchemaDefinition definition) {
+        Optional<String> key = SubjectSettings.of(image, subject).group();
+        Optional<String> group = key.flatMap(name -> SchemaMetadata.property(definition, name));
+        return version -> group.isEmpty()
+                || group.equals(SchemaMetadata.property(image.describe(version).definition(), key.orElseThrow()));
+    }
+
+    /** A request that has only metadata or rules means the schema of the last version. */
+    SchemaDefinition understood(SchemaDefinition asked) {
+        SchemaDefinition own = SchemaSearch.normalized(image, subject.context(), asked);
+        if (!own.text().isEmpty() || (own.metadata().isEmpty() && own.ruleSet().isEmpty())) {
+            return own;
+        }
+        SchemaDefinition last = lastOr(own);
+        return new SchemaDefinition(last.type(), last.text(), last.references(), own.metadata(), own.ruleSet());
+    }
+
+    /** A schema without metadata or without rules gets those of the last version. */
+    SchemaDefinition inheriting(SchemaDefinition own) {
+        SchemaDefinition last = lastOr(own);
+        return new SchemaDefinition(
+                own.type(),
+                own.text(),
+                own.references(),
+                own.metadata().isEmpty() ? last.metadata() : own.metadata(),
+                own.ruleSet().isEmpty() ? last.ruleSet() : own.ruleSet());
+    }
+
+    private SchemaDefinition lastOr(SchemaDefinition first) {
+        List<Version> live = liveVersions();
+        return live.isEmpty() ? first : image.describe(live.getLast()).definition();
     }
 
     List<Version> liveVersions() {

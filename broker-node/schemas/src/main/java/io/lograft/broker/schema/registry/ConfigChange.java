@@ -84,7 +84,8 @@ public record ConfigChange(SubjectName owner, Map<String, String> changes, boole
         return image.allVersions()
                 .filter(version -> !version.isDeleted())
                 .map(version -> version.name().subject())
-                .anyMatch(subject ->
-                        subject.equals(owner) || subject.wholeContext().equals(owner));
+                .anyMatch(subject -> owner.equals(SubjectName.GLOBAL)
+                        || subject.equals(owner)
+                        || subject.wholeContext().equals(owner));
     }
 }

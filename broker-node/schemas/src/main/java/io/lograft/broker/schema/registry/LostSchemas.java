@@ -50,9 +50,19 @@ public record LostSchemas(RegistryImage remembered) {
         Stream<RegistryRecord.Version> referred = RegistryImage.referredBy(schema)
                 .flatMap(name -> remembered.version(name).stream())
                 .filter(version -> image.schema(version.id()).isPresent());
-        Stream.concat(referred, remembered.usesOf(schema.id()).stream())
-                .filter(version -> image.version(version.name()).isEmpty())
-                .forEach(records::add);
+        for (RegistryRecord.Version version : Stream.concat(
+                        referred,
+                        remembered.usesOf(schema.id()).stream()
+                                .filter(use -> image.version(use.name()).isEmpty()))
+                .toList()) {
+            RegistryImage mended = image.apply(records);
+            Optional<RegistryRecord.Version> present = mended.version(version.name());
+            if (present.filter(same -> same.idNumber() == version.idNumber()).isEmpty()) {
+                // The log may also have lost the deletion that freed the name of a reference.
+                present.ifPresent(old -> records.addAll(ReplacedVersions.moving(mended, old, remembered::has)));
+                records.add(version);
+            }
+        }
         return records;
     }
 }

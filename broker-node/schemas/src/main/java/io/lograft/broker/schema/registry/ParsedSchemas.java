@@ -6,12 +6,12 @@ import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.broker.schema.format.SchemaLimits;
 import io.lograft.broker.schema.format.SchemaSource;
 import io.lograft.broker.schema.format.parser.SchemaParser;
+import io.lograft.broker.schema.registry.ParsedCache.Input;
 import io.lograft.model.SchemaDefinition;
 import io.lograft.model.SchemaReference;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,32 +23,28 @@ import java.util.stream.Stream;
  * not depend on what is kept. Safe for use by several threads.
  */
 public final class ParsedSchemas {
-    /** A parsed schema takes about ten times its text. */
-    private static final int CHARS_MAX = 2 << 20;
 
-    private static final int ENTRY_CHARS = 100;
+    private static final int CHARS_MIN = 2 << 20;
 
-    private record Input(SchemaFormat format, String text, List<SchemaSource> references) {
-        long chars() {
-            return references.stream().mapToLong(one -> one.text().length()).sum() + text.length() + ENTRY_CHARS;
-        }
+    /** An import can give a version another schema, so a meaning holds only for the same references. */
+    private record Meaning(List<SchemaSource> references, String digest) {}
+
+    private final ParsedCache kept;
+    private final Map<RegistryRecord.Schema, Meaning> meanings = Collections.synchronizedMap(new WeakHashMap<>());
+
+    /** Keeps as much as the smallest broker does. */
+    public ParsedSchemas() {
+        this(0);
     }
 
-    /** Least recently used first. */
-    private final LinkedHashMap<Input, ParsedSchema> kept = new LinkedHashMap<>(16, 0.75f, true);
-
-    private final Map<RegistryRecord.Schema, String> meanings = Collections.synchronizedMap(new WeakHashMap<>());
-    private long keptChars;
+    public ParsedSchemas(long moreBytes) {
+        this.kept = new ParsedCache(CHARS_MIN + moreBytes / ParsedCache.BYTES_PER_CHAR);
+    }
 
     /** Throws {@link RegistryException} for an imported schema that cannot be parsed. */
     public ParsedSchema of(RegistryImage image, RegistryRecord.Schema schema) {
-        Input input = input(image, schema.id().context(), schema.definition());
-        ParsedSchema known = find(input);
-        if (known != null) {
-            return known;
-        }
         try {
-            return keep(input, SchemaParser.ofStored(input.format(), input.text(), input.references()));
+            return kept.of(input(image, schema.id().context(), schema.definition()));
         } catch (InvalidSchemaException invalid) {
             throw RegistryFault.INVALID_SCHEMA.because(
                     "the stored schema " + schema.id().number() + " cannot be parsed: " + invalid.getMessage());
@@ -57,20 +53,23 @@ public final class ParsedSchemas {
 
     /** Empty for a schema that cannot be parsed, which equals others only by its text. */
     String meaningOf(RegistryImage image, RegistryRecord.Schema schema) {
-        String meaning = meanings.get(schema);
-        if (meaning == null) {
-            try {
-                meaning = of(image, schema).meaning();
-            } catch (RegistryException unparsable) {
-                return "";
+        try {
+            List<SchemaSource> references =
+                    input(image, schema.id().context(), schema.definition()).references();
+            Meaning meaning = meanings.get(schema);
+            if (meaning == null || !meaning.references.equals(references)) {
+                meaning = new Meaning(references, of(image, schema).meaning());
+                meanings.put(schema, meaning);
             }
-            meanings.put(schema, meaning);
+            return meaning.digest;
+        } catch (RegistryException unparsable) {
+            return "";
         }
-        return meaning;
     }
 
     /** Parses a client's schema as strictly as a new version needs. */
     static ParsedSchema strictly(RegistryImage image, String context, SchemaDefinition definition) {
+        DataContracts.check(definition);
         Input input = input(image, context, definition);
         try {
             return SchemaParser.ofNew(input.format(), input.text(), input.references());
@@ -90,6 +89,14 @@ public final class ParsedSchemas {
         }
     }
 
+    static void checkSize(SchemaDefinition definition) {
+        try {
+            SchemaLimits.checkSize(definition.text());
+        } catch (InvalidSchemaException tooLarge) {
+            throw refusal(tooLarge);
+        }
+    }
+
     private static RegistryException refusal(InvalidSchemaException invalid) {
         return (invalid.isTooLarge() ? RegistryFault.TOO_LARGE : RegistryFault.INVALID_SCHEMA)
                 .because("the schema is invalid: " + invalid.getMessage());
@@ -106,16 +113,16 @@ public final class ParsedSchemas {
         return new Input(format, definition.text(), List.copyOf(sources));
     }
 
-    /** Each source comes after those that it refers to. */
+    /** Each source comes after those that it refers to. Of a name's versions the first counts, as in Confluent's clients. */
     private static void addReferences(
             RegistryImage image,
             String context,
             SchemaDefinition definition,
-            Set<List<Object>> seen,
+            Set<String> seen,
             List<SchemaSource> sources) {
         for (SchemaReference reference : definition.references()) {
             VersionName name = VersionName.of(reference, context);
-            if (!seen.add(List.of(reference.name(), name))) {
+            if (!seen.add(reference.name())) {
                 continue;
             }
             if (seen.size() > SchemaLimits.REFERENCES_MAX) {
@@ -129,17 +136,5 @@ public final class ParsedSchemas {
             addReferences(image, name.subject().context(), referred, seen, sources);
             sources.add(new SchemaSource(reference.name(), referred.text()));
         }
-    }
-
-    private synchronized ParsedSchema find(Input input) {
-        return kept.get(input);
-    }
-
-    private synchronized ParsedSchema keep(Input input, ParsedSchema parsed) {
-        keptChars += kept.put(input, parsed) == null ? input.chars() : 0;
-        while (keptChars > CHARS_MAX && kept.size() > 1) {
-            keptChars -= kept.pollFirstEntry().getKey().chars();
-        }
-        return parsed;
     }
 }

@@ -21,7 +21,8 @@ import java.util.stream.Stream;
  * Adds a schema to a subject, unless that has it already.
  *
  * @param id the id that the schema is to get in the mode IMPORT, or else 0
- * @param version the same for its version, where 0 means the next
+ * @param version the same for its version, where 0 means the next. With {@link SchemaVersion#LATEST}, a schema
+ *     that only an older version has gets a new one
  */
 public record Registration(SubjectName subject, SchemaDefinition asked, int id, int version) {
     /** The deletion of a subject must fit into one batch. */
@@ -34,30 +35,29 @@ public record Registration(SubjectName subject, SchemaDefinition asked, int id, 
     /** Answers with the version that has the schema. */
     public RegistryDecision<SchemaVersion> decide(RegistryImage image, ParsedSchemas parsed) {
         subject.checkSubject();
-        SchemaDefinition definition = SchemaSearch.normalized(image, subject.context(), asked);
+
         CompatibilityCheck check = new CompatibilityCheck(image, subject, parsed);
-        List<Version> live = check.liveVersions();
-        List<Version> fitting = live.stream()
-                .filter(one -> (id == 0 || one.idNumber() == id)
-                        && (version == 0 || one.name().number() == version))
-                .toList();
+        SchemaDefinition definition = check.understood(asked);
+        SubjectSettings settings = SubjectSettings.of(image, subject);
+        List<Version> fitting = satisfying(check.liveVersions(), definition, settings);
         Optional<Version> present = SchemaSearch.byContent(image, fitting, definition, parsed);
         if (present.isPresent()) {
             return RegistryDecision.unchanged(image.describe(present.get()));
         }
-        SubjectSettings settings = SubjectSettings.of(image, subject);
+
         settings.checkWritable(subject);
         int next = nextVersion(image);
         if (settings.mode() == SubjectSettings.Mode.IMPORT) {
-            return imported(image, definition, version == 0 ? next : version);
+            return imported(image, definition, version <= 0 ? next : version);
         }
-        if (id != 0 || (version != 0 && version != next)) {
+        if (id != 0 || (version > 0 && version != next)) {
             throw RegistryFault.NOT_PERMITTED.because(
                     "a schema brings its id or version only in the mode IMPORT, and " + subject.title() + " is not");
         }
         checkReferences(image, definition);
         ParsedSchema candidate = ParsedSchemas.strictly(image, subject.context(), definition);
-        SchemaDefinition complete = inheriting(definition.withText(candidate.text()), live, image);
+        SchemaDefinition complete =
+                SchemaMetadata.numbered(check.inheriting(definition.withText(candidate.text())), next);
         Verdict verdict = check.ofNew(complete, candidate);
         if (!verdict.isCompatible()) {
             throw RegistryFault.INCOMPATIBLE.because("the schema is incompatible with " + subject.title()
@@ -96,15 +96,18 @@ public record Registration(SubjectName subject, SchemaDefinition asked, int id, 
         }
     }
 
-    private static SchemaDefinition inheriting(SchemaDefinition own, List<Version> live, RegistryImage image) {
-        SchemaDefinition last =
-                live.isEmpty() ? own : image.describe(live.getLast()).definition();
-        return new SchemaDefinition(
-                own.type(),
-                own.text(),
-                own.references(),
-                own.metadata().isEmpty() ? last.metadata() : own.metadata(),
-                own.ruleSet().isEmpty() ? last.ruleSet() : own.ruleSet());
+    /** The versions that the request is content with, if one of them has its schema. */
+    private List<Version> satisfying(List<Version> live, SchemaDefinition definition, SubjectSettings settings) {
+        boolean namesLaterNumber = !live.isEmpty()
+                && SchemaMetadata.property(definition, SchemaMetadata.VERSION)
+                        .equals(Optional.of(Long.toString(live.getLast().name().number() + 1L)));
+        boolean mustBeLatest = settings.mode() != SubjectSettings.Mode.IMPORT
+                && (version == SchemaVersion.LATEST || asked.text().isEmpty() || namesLaterNumber);
+        return live.stream()
+                .skip(mustBeLatest ? Math.max(0, live.size() - 1) : 0)
+                .filter(one -> (id == 0 || one.idNumber() == id)
+                        && (version <= 0 || one.name().number() == version))
+                .toList();
     }
 
     /** The subject's own deleted versions come first, as an import may have given one schema two ids. */
@@ -125,8 +128,9 @@ public record Registration(SubjectName subject, SchemaDefinition asked, int id, 
     private static boolean differsAtMostInText(SchemaDefinition one, SchemaDefinition other) {
         return one.type().equals(other.type())
                 && SchemaSearch.hasSameReferences(one, other)
-                && one.metadata().equals(other.metadata())
-                && one.ruleSet().equals(other.ruleSet());
+                && SchemaMetadata.haveSameNumber(one, other)
+                && SchemaMetadata.meanTheSame(one.metadata(), other.metadata())
+                && SchemaMetadata.meanTheSame(one.ruleSet(), other.ruleSet());
     }
 
     private RegistryDecision<SchemaVersion> imported(RegistryImage image, SchemaDefinition definition, int number) {

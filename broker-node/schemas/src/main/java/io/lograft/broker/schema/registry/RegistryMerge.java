@@ -1,5 +1,7 @@
 package io.lograft.broker.schema.registry;
 
+import io.lograft.broker.schema.format.AbandonedWork;
+import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.broker.schema.registry.RegistryRecord.Config;
 import io.lograft.broker.schema.registry.RegistryRecord.HighestId;
 import io.lograft.broker.schema.registry.RegistryRecord.Schema;
@@ -12,10 +14,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
- * Adds the content of another registry with its ids, for an import, a mirror or a restore. It removes nothing, and no
+ * Adds the content of another registry with its ids, for an import, a mirror or a restore. It removes no schema, and no
  * mode or compatibility level applies. Merging the same again changes nothing.
  *
  * @param foreign each version after its schema
@@ -58,7 +62,13 @@ public record RegistryMerge(List<RegistryRecord> foreign) {
         List<String> notes = new ArrayList<>();
         RegistryImage merged = image;
         for (RegistryRecord record : foreign) {
-            for (RegistryRecord wanted : wantedFor(merged, record, notes)) {
+            AbandonedWork.check();
+            List<RegistryRecord> all = new ArrayList<>();
+            if (record instanceof Version version) {
+                all.addAll(roomFor(version, merged, image, notes));
+            }
+            all.addAll(wantedFor(merged, record));
+            for (RegistryRecord wanted : all) {
                 if (!merged.has(wanted)) {
                     records.add(wanted);
                     merged = merged.apply(List.of(wanted));
@@ -71,19 +81,40 @@ public record RegistryMerge(List<RegistryRecord> foreign) {
         return RegistryDecision.adding(image, records, new SchemaTransfer.Outcome((int) changedCount, notes));
     }
 
-    private static List<RegistryRecord> wantedFor(RegistryImage image, RegistryRecord record, List<String> notes) {
+    /** A reference names a version, so that must have the same schema here as at the source. */
+    private List<RegistryRecord> roomFor(
+            Version version, RegistryImage merged, RegistryImage before, List<String> notes) {
+        Version present = merged.version(version.name()).orElse(version);
+        if (present.idNumber() == version.idNumber()) {
+            return List.of();
+        }
+        boolean isOlder = merged.version(ReplacedVersions.newName(version)).isPresent()
+                || (version.idNumber() < present.idNumber()
+                        && before.schema(version.id()).isEmpty());
+        if (isOlder) {
+            throw RegistryFault.NOT_PERMITTED.because(
+                    version.name() + " has the id " + present.idNumber() + " in this cluster, and the older id "
+                            + version.idNumber() + " at the source; delete that version permanently on one side");
+        }
+        notes.add(version.name() + " has the id " + version.idNumber() + " now. The id " + present.idNumber()
+                + " has moved to " + ReplacedVersions.newName(present).subject().title());
+        Set<Object> current = foreign.stream().map(RegistryMerge::identityOf).collect(Collectors.toSet());
+        return ReplacedVersions.moving(merged, present, own -> current.contains(identityOf(own)));
+    }
+
+    private static Object identityOf(RegistryRecord record) {
+        return switch (record) {
+            case Schema schema -> schema.id();
+            case Version version -> version.deleted();
+            default -> record;
+        };
+    }
+
+    private static List<RegistryRecord> wantedFor(RegistryImage image, RegistryRecord record) {
         return switch (record) {
             case Schema schema -> List.of(atLeast(image, schema.id()), keptFor(image, schema));
             case HighestId(SchemaId id) -> List.of(atLeast(image, id));
-            case Version version -> {
-                Version present = image.version(version.name()).orElse(version);
-                if (present.idNumber() == version.idNumber()) {
-                    yield List.of(version);
-                }
-                notes.add(version.name() + " keeps the id " + present.idNumber() + ", and has " + version.idNumber()
-                        + " at the source. Both ids can be read");
-                yield List.of();
-            }
+            case Version version -> List.of(version);
             case Config config -> {
                 Map<String, String> settings = new HashMap<>(image.settingsOf(config.owner()));
                 settings.putAll(config.settings());
@@ -104,14 +135,29 @@ public record RegistryMerge(List<RegistryRecord> foreign) {
         if (own.equals(foreign.definition())) {
             return present;
         }
+        if (ReplacedVersions.asRegistered(own).equals(ReplacedVersions.asRegistered(foreign.definition()))) {
+            // The source still has the schema, and so it says which versions the references mean.
+            return new Schema(present.id(), present.guid(), foreign.definition(), present.fingerprint());
+        }
+        // Only the meaning of an Avro schema includes what it refers to.
+        boolean refersAlike = own.type().equals(SchemaFormat.AVRO.name())
+                || referredIds(image, present).equals(referredIds(image, foreign));
         ParsedSchemas parsed = new ParsedSchemas();
         String meaning = parsed.meaningOf(image, present);
         if (meaning.isEmpty()
+                || !refersAlike
                 || !own.type().equals(foreign.definition().type())
                 || !meaning.equals(parsed.meaningOf(image, foreign))) {
             throw RegistryFault.NOT_PERMITTED.because("the id " + foreign.id().number()
                     + " has another schema in this cluster; delete the subjects that have it permanently");
         }
         return present;
+    }
+
+    private static Set<SchemaId> referredIds(RegistryImage image, Schema schema) {
+        return RegistryImage.referredBy(schema)
+                .flatMap(name -> image.version(name).stream())
+                .map(Version::id)
+                .collect(Collectors.toSet());
     }
 }

@@ -1,5 +1,7 @@
 package io.lograft.broker.schema.registry;
 
+import io.lograft.broker.schema.format.SchemaFormat;
+import io.lograft.broker.schema.format.avro.AvroText;
 import io.lograft.model.SchemaDefinition;
 import java.util.Map;
 
@@ -10,8 +12,14 @@ public sealed interface RegistryRecord {
      *
      * @param fingerprint a digest of its meaning, which only finds candidates. Empty for an imported schema
      */
-    record Schema(SchemaId id, String guid, SchemaDefinition definition, String fingerprint)
-            implements RegistryRecord {}
+    record Schema(SchemaId id, String guid, SchemaDefinition definition, String fingerprint) implements RegistryRecord {
+        /** An import or an earlier release may bring Avro with comments, which most clients cannot parse. */
+        public Schema {
+            if (definition.type().equals(SchemaFormat.AVRO.name())) {
+                definition = definition.withText(AvroText.plain(definition.text()));
+            }
+        }
+    }
 
     record NoSchema(SchemaId id) implements RegistryRecord {}
 

@@ -7,22 +7,80 @@ import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import io.lograft.model.SchemaDefinition;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Reads the JSON objects that Confluent's API calls {@code metadata} and {@code ruleSet}. */
 public final class SchemaMetadata {
+    /** The property in which a version has its own number. */
+    static final String VERSION = "confluent:version";
+
     private static final int CHARS_MAX = 256 << 10;
+
+    /** What clients put in, or leave out, when they send back the rules that they were served. */
+    private static final Map<String, String> DEFAULTS =
+            Map.of("disabled", "false", "kind", "TRANSFORM", "mode", "WRITEREAD", "enableAt", "ALL");
+
+    /** The objects whose keys users choose. */
+    private static final Set<String> MAPS = Set.of("properties", "params", "tags");
 
     private SchemaMetadata() {}
 
     /** The value of one of the metadata's {@code properties}. */
     public static Optional<String> property(SchemaDefinition definition, String key) {
-        return !definition.metadata().isEmpty()
-                        && parse("metadata", definition.metadata()).get("properties") instanceof JsonObject properties
+        return parse("metadata", definition.metadata()).get("properties") instanceof JsonObject properties
                         && properties.get(key) instanceof JsonPrimitive value
                 ? Optional.of(value.getAsString())
                 : Optional.empty();
+    }
+
+    /** Corrects the property {@link #VERSION}, if the metadata have it. */
+    static SchemaDefinition numbered(SchemaDefinition definition, int version) {
+        if (property(definition, VERSION).isEmpty()) {
+            return definition;
+        }
+        JsonObject metadata = parse("metadata", definition.metadata());
+        metadata.getAsJsonObject("properties").addProperty(VERSION, Integer.toString(version));
+        return new SchemaDefinition(
+                definition.type(),
+                definition.text(),
+                definition.references(),
+                metadata.toString(),
+                definition.ruleSet());
+    }
+
+    static boolean haveSameNumber(SchemaDefinition one, SchemaDefinition other) {
+        return property(one, VERSION).equals(property(other, VERSION));
+    }
+
+    /** Compares two metadata or two sets of rules as clients understand them. {@link #VERSION} does not count. */
+    static boolean meanTheSame(String one, String other) {
+        return one.equals(other) || meaning("", parse("metadata", one)).equals(meaning("", parse("metadata", other)));
+    }
+
+    /** Scalars are strings, lists of scalars are sets, and what is empty or has its default is left out. */
+    private static Object meaning(String key, JsonElement value) {
+        if (value instanceof JsonArray array) {
+            List<Object> elements =
+                    array.asList().stream().map(element -> meaning("", element)).toList();
+            return elements.stream().allMatch(String.class::isInstance) ? Set.copyOf(elements) : elements;
+        }
+        if (!(value instanceof JsonObject object)) {
+            return value.isJsonNull() ? "" : value.getAsString();
+        }
+        Map<String, Object> members = new HashMap<>();
+        object.asMap().forEach((name, member) -> members.put(name, meaning(name, member)));
+        members.values().removeAll(List.of(Set.of(), Map.of()));
+        members.remove(VERSION);
+        if (!MAPS.contains(key)) {
+            members.values().removeIf(""::equals);
+            DEFAULTS.forEach(members::remove);
+        }
+        return members;
     }
 
     /** Both objects with sorted keys and without nulls, so that equal ones have equal texts. */
@@ -57,9 +115,11 @@ public final class SchemaMetadata {
         return value;
     }
 
-    private static JsonObject parse(String field, String json) {
+    static JsonObject parse(String field, String json) {
         try {
-            return JsonParser.parseString(json).getAsJsonObject();
+            return json.isEmpty()
+                    ? new JsonObject()
+                    : JsonParser.parseString(json).getAsJsonObject();
         } catch (JsonParseException | IllegalStateException malformed) {
             throw RegistryFault.INVALID_SCHEMA.because(field + " is not a JSON object");
         }

@@ -7,6 +7,7 @@ import io.lograft.model.SchemaDefinition;
 import io.lograft.model.SchemaReference;
 import io.lograft.model.SchemaVersion;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Finds versions and schemas in an image as Confluent's API does, and throws its refusals for what is not there. */
 public final class SchemaSearch {
@@ -74,12 +76,19 @@ public final class SchemaSearch {
         if (hint.isContext() || !hint.context().equals(SubjectName.DEFAULT_CONTEXT)) {
             return own;
         }
-        return image.contexts().stream()
-                .flatMap(context ->
-                        image.usesOf(new SchemaId(context, number), new SubjectName(context, hint.name())).stream())
+        return namesakes(image, hint)
+                .flatMap(subject -> Stream.of(subject, subject.replaced(number)))
+                .flatMap(subject -> image.usesOf(new SchemaId(subject.context(), number), subject).stream())
                 .findFirst()
                 .flatMap(use -> image.schema(use.id()))
                 .or(() -> own);
+    }
+
+    /** The subject itself and, if it names no context, those of the same name in the other contexts. */
+    public static Stream<SubjectName> namesakes(RegistryImage image, SubjectName subject) {
+        return subject.context().equals(SubjectName.DEFAULT_CONTEXT)
+                ? image.contexts().stream().map(context -> new SubjectName(context, subject.name()))
+                : Stream.of(subject);
     }
 
     /** The newest version that has this schema: by its text, or else by its meaning. */
@@ -87,14 +96,26 @@ public final class SchemaSearch {
             RegistryImage image, List<Version> versions, SchemaDefinition asked, ParsedSchemas parsed) {
         Function<Version, Schema> schemaOf =
                 version -> image.schema(version.id()).orElseThrow();
+        boolean hasNumber =
+                SchemaMetadata.property(asked, SchemaMetadata.VERSION).isPresent();
         List<Version> alike = versions.reversed().stream()
                 .filter(version -> isAlike(schemaOf.apply(version).definition(), asked))
+                .sorted(Comparator.comparing(version -> hasNumber
+                        && !SchemaMetadata.haveSameNumber(
+                                schemaOf.apply(version).definition(), asked)))
                 .toList();
         Optional<Version> byText = alike.stream()
                 .filter(version -> isWrittenAs(schemaOf.apply(version).definition(), asked))
                 .findFirst();
         if (byText.isPresent() || alike.isEmpty()) {
             return byText;
+        }
+        // An imported schema may be past the limit, and a descriptor is larger than its text. Nothing else is worth
+        // parsing.
+        if (alike.stream()
+                .allMatch(
+                        version -> schemaOf.apply(version).definition().text().length() < SchemaLimits.BYTES_MAX / 4)) {
+            ParsedSchemas.checkSize(asked);
         }
         String meaning = ParsedSchemas.leniently(image, alike.getFirst().id().context(), asked)
                 .meaning();
@@ -108,8 +129,8 @@ public final class SchemaSearch {
     private static boolean isAlike(SchemaDefinition stored, SchemaDefinition asked) {
         return stored.type().equals(asked.type())
                 && (asked.references().isEmpty() || hasSameReferences(stored, asked))
-                && (asked.metadata().isEmpty() || asked.metadata().equals(stored.metadata()))
-                && (asked.ruleSet().isEmpty() || asked.ruleSet().equals(stored.ruleSet()));
+                && (asked.metadata().isEmpty() || SchemaMetadata.meanTheSame(asked.metadata(), stored.metadata()))
+                && (asked.ruleSet().isEmpty() || SchemaMetadata.meanTheSame(asked.ruleSet(), stored.ruleSet()));
     }
 
     private static boolean isWrittenAs(SchemaDefinition stored, SchemaDefinition asked) {

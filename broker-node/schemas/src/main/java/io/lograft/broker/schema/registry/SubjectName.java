@@ -14,6 +14,11 @@ import java.util.regex.Pattern;
 public record SubjectName(String context, String name) implements Comparable<SubjectName> {
     public static final String DEFAULT_CONTEXT = ".";
 
+    /** Has no subjects. Its settings are the defaults of all contexts. */
+    static final SubjectName GLOBAL = new SubjectName(".__GLOBAL", "");
+
+    static final String REPLACED = "~replaced-";
+
     private static final int BYTES_MAX = 1_000;
     private static final Pattern QUALIFIED = Pattern.compile("(?s):(\\.[^:]*)(?::(.*))?");
     private static final Pattern CONTEXT = Pattern.compile("\\.[\\w.-]*");
@@ -38,13 +43,25 @@ public record SubjectName(String context, String name) implements Comparable<Sub
         return new SubjectName(context, "");
     }
 
+    /** Where the version with this id goes if an import gives its number to another schema. */
+    SubjectName replaced(int id) {
+        return new SubjectName(context, name + REPLACED + id);
+    }
+
+    /** The subject whose replaced version this one keeps, or else itself. */
+    public SubjectName original() {
+        return name.contains(REPLACED)
+                ? new SubjectName(context, name.replaceFirst("(?<=.)" + REPLACED + "\\d+$", ""))
+                : this;
+    }
+
     public boolean isContext() {
         return name.isEmpty();
     }
 
     /** Throws unless something may be stored under this name. */
     void checkStorable() {
-        if (toString().getBytes(StandardCharsets.UTF_8).length > BYTES_MAX) {
+        if (original().toString().getBytes(StandardCharsets.UTF_8).length > BYTES_MAX) {
             throw RegistryFault.INVALID_SUBJECT.because("a subject may have " + BYTES_MAX + " bytes");
         }
         if (!CONTEXT.matcher(context).matches()) {
@@ -64,6 +81,9 @@ public record SubjectName(String context, String name) implements Comparable<Sub
         checkStorable();
         if (isContext()) {
             throw RegistryFault.INVALID_SUBJECT.because("the subject's name is empty");
+        }
+        if (context.equals(GLOBAL.context)) {
+            throw RegistryFault.INVALID_SUBJECT.because(GLOBAL.title() + " has only settings, and no subjects");
         }
     }
 

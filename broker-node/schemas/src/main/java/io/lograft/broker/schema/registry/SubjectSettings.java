@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The settings that apply to a subject: its own, else those of its context, else the defaults. */
+/** The settings that apply to a subject: its own, else those of its context, else the global ones, else the defaults. */
 public record SubjectSettings(Map<String, String> values) {
     public static final String COMPATIBILITY = "compatibility";
     public static final String MODE = "mode";
@@ -31,6 +31,7 @@ public record SubjectSettings(Map<String, String> values) {
 
     public static SubjectSettings of(RegistryImage image, SubjectName subject) {
         Map<String, String> values = new TreeMap<>(DEFAULTS);
+        values.putAll(image.settingsOf(SubjectName.GLOBAL));
         values.putAll(image.settingsOf(subject.wholeContext()));
         values.putAll(image.settingsOf(subject));
         return new SubjectSettings(values);
@@ -62,7 +63,7 @@ public record SubjectSettings(Map<String, String> values) {
     void checkWritable(SubjectName subject) {
         if (mode() == Mode.READONLY) {
             throw RegistryFault.NOT_PERMITTED.because(
-                    subject.title() + " is in mode READONLY; set its mode, or that of its context, to READWRITE");
+                    subject.title() + " is in mode READONLY; set its mode, or the one that it inherits, to READWRITE");
         }
     }
 }

@@ -40,11 +40,13 @@ record ConfigRoutes(RegistryReads reads, RegistryChanges changes) {
             throw RegistryFault.INVALID_LEVEL.because("the setting " + unsupported.getFirst() + " is not supported");
         }
         Map<String, String> given = RestJson.settings(body);
-        if (given.isEmpty()) {
+        Map<String, String> withRemovals = new HashMap<>(given);
+        SubjectSettings.CONFIG_KEYS.stream().filter(body::has).forEach(key -> withRemovals.putIfAbsent(key, ""));
+        if (withRemovals.isEmpty()) {
             throw RegistryFault.INVALID_LEVEL.because(
                     "the request sets none of " + String.join(", ", SubjectSettings.CONFIG_KEYS));
         }
-        var unused = changes.configure(call.caller(), new ConfigChange(call.subject(), given, false));
+        var unused = changes.configure(call.caller(), new ConfigChange(call.subject(), withRemovals, false));
         return configJson(given, SubjectSettings.COMPATIBILITY);
     }
 

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -33,6 +34,9 @@ record RestCall(
         Map<String, List<String>> parameters,
         String body) {
     private static final String ALL_CONTEXTS = ":*:";
+
+    /** Ignoring one of these would answer another question than the client has asked. */
+    private static final Set<String> UNSUPPORTED = Set.of("ruleType", "findTags", "deletedAsNegative", "recursive");
 
     /** A path without its prefix for a context. */
     record Target(Optional<String> context, List<String> segments) {
@@ -54,6 +58,9 @@ record RestCall(
         Map<String, List<String>> parameters = new HashMap<>();
         for (String pair : query.split("&", -1)) {
             String[] parts = pair.split("=", 2);
+            if (UNSUPPORTED.contains(parts[0]) && parts.length == 2 && !parts[1].matches("(?i)|false")) {
+                throw RegistryFault.BAD_REQUEST.because("the parameter " + parts[0] + " is not supported");
+            }
             parameters
                     .computeIfAbsent(decoded(parts[0]), first -> new ArrayList<>())
                     .add(parts.length == 2 ? decoded(parts[1]) : "");

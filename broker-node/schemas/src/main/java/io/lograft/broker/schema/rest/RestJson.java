@@ -31,7 +31,8 @@ public final class RestJson {
             "defaultRuleSet",
             "overrideRuleSet",
             "validateFields",
-            "validateRules");
+            "validateRules",
+            "aliasForDeks");
 
     private RestJson() {}
 
@@ -83,9 +84,26 @@ public final class RestJson {
 
     /** The keys of the settings in such a body that this registry lacks. */
     public static List<String> unsupportedSettings(JsonObject json) {
-        return UNSUPPORTED.stream()
+        List<String> keys = new ArrayList<>(given(json, UNSUPPORTED));
+        if (text(json, "validateNewSchemas").equals("false")) {
+            keys.add("validateNewSchemas");
+        }
+        return keys;
+    }
+
+    static void refuseTagChanges(JsonObject json) {
+        List<String> fields = given(json, List.of("schemaTagsToAdd", "schemaTagsToRemove", "propagateSchemaTags"));
+        if (!fields.isEmpty()) {
+            throw RegistryFault.INVALID_SCHEMA.because(
+                    fields.getFirst() + " is not supported; write the tags into the schema, or into metadata.tags");
+        }
+    }
+
+    private static List<String> given(JsonObject json, List<String> keys) {
+        return keys.stream()
                 .filter(key -> json.has(key)
-                        && !Set.of("null", "false", "{}").contains(json.get(key).toString()))
+                        && !Set.of("null", "false", "{}", "[]")
+                                .contains(json.get(key).toString()))
                 .toList();
     }
 

@@ -16,7 +16,12 @@ record SchemaRoutes(RegistryReads reads) {
     private static final int TEXTS_MAX = 1_000;
 
     void addTo(RestRoutes routes) {
-        routes.add("GET", "contexts", call -> call.page(reads.contexts().stream(), JsonPrimitive::new));
+        routes.add(
+                "GET",
+                "contexts",
+                call -> call.page(
+                        reads.contexts().stream().filter(name -> name.startsWith(call.text("contextPrefix"))),
+                        JsonPrimitive::new));
         routes.add("GET", "schemas", this::schemas);
         routes.add("GET", "schemas/types", SchemaRoutes::types);
         routes.add("GET", "schemas/ids/*", call -> RestJson.json(byId(call)));

@@ -71,11 +71,16 @@ record SubjectRoutes(RegistryReads reads, RegistryChanges changes) {
         return call.page(reads.referrers(call.caller(), call.version()).stream(), JsonPrimitive::new);
     }
 
-    /** Clients send 0 or -1 for an id or a version that they do not have. */
+    /** Clients send 0 or -1 for an id that they do not have. */
     private JsonObject register(RestCall call) {
-        SchemaVersion asked = RestJson.version(call.json());
+        JsonObject body = call.json();
+        RestJson.refuseTagChanges(body);
+        SchemaVersion asked = RestJson.version(body);
         Registration registration = new Registration(
-                call.subject(), asked.definition(), Math.max(0, asked.id()), Math.max(0, asked.version()));
+                call.subject(),
+                asked.definition(),
+                Math.max(0, asked.id()),
+                asked.version() == SchemaVersion.LATEST ? SchemaVersion.LATEST : Math.max(0, asked.version()));
         return answer(call, changes.register(call.caller(), registration));
     }
 

@@ -33,6 +33,9 @@ import java.util.stream.Stream;
 public record RecordGuards(SchemaStore store, SchemaWork work, RetainedSchemas retained) {
     private static final int NAMES_MAX = 10;
 
+    /** The verdict on a topic's records, and how many of them there was no time for. */
+    public record TopicVerdict(Verdict verdict, long unreadCount) {}
+
     /**
      * Throws if retained records may use a schema that the deletion would remove. Returns the deletion's rule, which
      * removes no other schema than those that were searched for.
@@ -73,9 +76,12 @@ public record RecordGuards(SchemaStore store, SchemaWork work, RetainedSchemas r
                     + ", and continues if you ask this broker again");
         }
         if (!reasons.isEmpty()) {
-            throw RegistryFault.REFERENCED.because(
-                    "nothing is deleted, because " + String.join(", and ", reasons)
-                            + ". Records cannot be decoded without their schema. To delete it anyway, add --force, or force=true in the REST API");
+            throw RegistryFault.REFERENCED
+                    .because(
+                            "nothing is deleted, because " + String.join(", and ", reasons)
+                                    + ". Records cannot be decoded without their schema. To delete it anyway, add --force, or force=true in the REST API")
+                    .withUnread(
+                            (holders.using().isEmpty() && holders.restorable().isEmpty()) ? holders.unreadCount() : 0);
         }
     }
 
@@ -95,7 +101,7 @@ public record RecordGuards(SchemaStore store, SchemaWork work, RetainedSchemas r
      * Whether a schema reads the records of a topic, whatever the subject's level. A subject that is not the topic's own
      * is one of several record types in it, and only its versions count.
      */
-    public Verdict checkAgainstTopic(Caller caller, SubjectName asked, SchemaDefinition definition, String topic) {
+    public TopicVerdict checkAgainstTopic(Caller caller, SubjectName asked, SchemaDefinition definition, String topic) {
         RegistryImage image = store.current();
         SubjectRights rights = new SubjectRights(caller);
         SubjectName subject = rights.demandBehindAlias(image, Operation.DESCRIBE, asked);
@@ -116,8 +122,10 @@ public record RecordGuards(SchemaStore store, SchemaWork work, RetainedSchemas r
                         schema);
             }
         }
-        return work.run(parsed -> new CompatibilityCheck(image, subject, parsed).reading(written, definition))
+        Verdict verdict = work.run(
+                        parsed -> new CompatibilityCheck(image, subject, parsed).reading(written, definition))
                 .and(doubts(topic, content, written.isEmpty()));
+        return new TopicVerdict(verdict, content.unreadCount());
     }
 
     private static Verdict doubts(String topic, RetainedSchemas.Content content, boolean isNothingCompared) {

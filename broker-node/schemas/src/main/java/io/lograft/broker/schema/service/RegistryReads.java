@@ -159,13 +159,28 @@ public record RegistryReads(SchemaStore store, SchemaWork work) {
         RegistryImage known = store.image();
         return orWithoutLeader(
                 () -> search.apply(store.current()),
-                () -> known.version(asked).filter(sight).map(present -> search.apply(known)));
+                () -> known.version(meant(caller, known, asked, sight))
+                        .filter(sight)
+                        .map(present -> search.apply(known)));
     }
 
     private static Version version(Caller caller, RegistryImage image, VersionName asked, Sight sight) {
-        VersionName name = new VersionName(SubjectSettings.behindAlias(image, asked.subject()), asked.number());
+        VersionName name = meant(caller, image, asked, sight);
         new SubjectRights(caller).demandVersion(image, name);
         return SchemaSearch.version(image, name, sight);
+    }
+
+    /** A consumer knows no context, so a version that the default context lacks is looked for in the others. */
+    private static VersionName meant(Caller caller, RegistryImage image, VersionName asked, Sight sight) {
+        SubjectName own = SubjectSettings.behindAlias(image, asked.subject());
+        return SchemaSearch.namesakes(image, own)
+                .map(subject -> new VersionName(subject, asked.number()))
+                .filter(name -> name.number() == SchemaVersion.LATEST
+                        ? image.versionsOf(name.subject()).stream().anyMatch(sight)
+                        : image.version(name).isPresent())
+                .filter(name -> name.subject().equals(own) || new SubjectRights(caller).mayRead(image, name))
+                .findFirst()
+                .orElse(new VersionName(own, asked.number()));
     }
 
     /** The ids of the schemas that refer to a version, and have a version that is not deleted. */
@@ -195,14 +210,24 @@ public record RegistryReads(SchemaStore store, SchemaWork work) {
     }
 
     private Optional<SchemaVersion> lookUp(Caller caller, RegistryImage image, Registration asked, Sight sight) {
-        SubjectName subject = new SubjectRights(caller).demandBehindAlias(image, Operation.DESCRIBE, asked.subject());
+        SubjectRights rights = new SubjectRights(caller);
+        SubjectName own = rights.demandBehindAlias(image, Operation.DESCRIBE, asked.subject());
+        return SchemaSearch.namesakes(image, own)
+                .filter(subject ->
+                        subject.equals(own) || (!image.versionsOf(subject).isEmpty() && rights.maySee(subject)))
+                .flatMap(subject -> lookUp(image, subject, asked.asked(), sight).stream())
+                .findFirst();
+    }
+
+    private Optional<SchemaVersion> lookUp(
+            RegistryImage image, SubjectName subject, SchemaDefinition asked, Sight sight) {
         // A version that is not deleted comes last, so it is preferred.
         List<Version> versions = image.versionsOf(subject).stream()
                 .filter(sight)
                 .sorted(Comparator.comparing(version -> !version.isDeleted()))
                 .toList();
         return work.run(parsed -> SchemaSearch.byContent(
-                        image, versions, SchemaSearch.normalized(image, subject.context(), asked.asked()), parsed))
+                        image, versions, SchemaSearch.normalized(image, subject.context(), asked), parsed))
                 .map(image::describe);
     }
 
@@ -216,7 +241,11 @@ public record RegistryReads(SchemaStore store, SchemaWork work) {
         if (asked.number() == 0 || (isNew && asked.number() == SchemaVersion.LATEST)) {
             return work.run(parsed -> new CompatibilityCheck(image, subject, parsed).ofRegistration(definition));
         }
-        Version version = SchemaSearch.version(image, new VersionName(subject, asked.number()), Sight.LIVE);
+        VersionName name = new VersionName(subject, asked.number());
+        if (isNew) {
+            throw RegistryFault.NO_VERSION.because(name + " is not found");
+        }
+        Version version = SchemaSearch.version(image, name, Sight.LIVE);
         return work.run(parsed -> new CompatibilityCheck(image, subject, parsed).against(List.of(version), definition));
     }
 

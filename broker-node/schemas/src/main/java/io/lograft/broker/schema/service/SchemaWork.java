@@ -2,9 +2,10 @@ package io.lograft.broker.schema.service;
 
 import io.lograft.broker.schema.registry.ParsedSchemas;
 import io.lograft.broker.schema.registry.RegistryFault;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -16,17 +17,27 @@ import java.util.function.Function;
 public record SchemaWork(ParsedSchemas parsed, Executor threads) {
     private static final long WORK_MS_MAX = 5_000;
 
-    /** Blocks. Work whose caller has given up is not begun. */
+    /** Blocks. Work whose caller has given up is not begun, or is interrupted. */
     <T> T run(Function<ParsedSchemas, T> work) {
+        FutureTask<T> task = new FutureTask<>(() -> work.apply(parsed));
+        threads.execute(() -> {
+            task.run();
+            // The interrupt of this work must not end the thread's next one.
+            Thread.interrupted();
+        });
         try {
-            return CompletableFuture.supplyAsync(() -> work.apply(parsed), threads)
-                    .orTimeout(WORK_MS_MAX, TimeUnit.MILLISECONDS)
-                    .join();
-        } catch (CompletionException failed) {
-            if (failed.getCause() instanceof TimeoutException) {
-                throw RegistryFault.TIMEOUT.because("the schema was not checked within " + WORK_MS_MAX + " ms");
-            }
-            throw failed.getCause() instanceof RuntimeException cause ? cause : failed;
+            return task.get(WORK_MS_MAX, TimeUnit.MILLISECONDS);
+        } catch (TimeoutException late) {
+            throw RegistryFault.TIMEOUT.because("the schema was not checked within " + WORK_MS_MAX + " ms");
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+            throw RegistryFault.TIMEOUT.because("the broker is stopping");
+        } catch (ExecutionException failed) {
+            throw failed.getCause() instanceof RuntimeException cause
+                    ? cause
+                    : new CompletionException(failed.getCause());
+        } finally {
+            task.cancel(true);
         }
     }
 }

@@ -11,6 +11,7 @@ import io.lograft.broker.schema.registry.SchemaId;
 import io.lograft.broker.schema.registry.SubjectName;
 import io.lograft.broker.schema.registry.SubjectSettings;
 import io.lograft.broker.schema.registry.VersionName;
+import io.lograft.model.Failure;
 import io.lograft.model.SchemaDefinition;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -23,7 +24,12 @@ import java.util.stream.Stream;
 /** One caller's rights in the registry. Whoever may describe a subject may read its schemas. */
 record SubjectRights(Caller caller) {
     void demand(Operation operation, SubjectName subject) {
-        demand(operation, subject.isContext() ? Resource.CLUSTER : Resource.subject(subject.toString()));
+        demand(operation, subject.isContext() ? Resource.CLUSTER : resourceOf(operation, subject));
+    }
+
+    /** The readers of a subject need its replaced versions for old records. */
+    private static Resource resourceOf(Operation operation, SubjectName subject) {
+        return Resource.subject((operation == Operation.DESCRIBE ? subject.original() : subject).toString());
     }
 
     void demand(Operation operation, Resource resource) {
@@ -44,6 +50,10 @@ record SubjectRights(Caller caller) {
                 .forEach(reference -> demandVersion(image, VersionName.of(reference, subject.context())));
     }
 
+    boolean mayRead(RegistryImage image, VersionName name) {
+        return maySee(name.subject()) || isReferredByVisible(image, List.of(name));
+    }
+
     void demandVersion(RegistryImage image, VersionName name) {
         if (maySee(name.subject()) || !isReferredByVisible(image, List.of(name))) {
             demand(Operation.DESCRIBE, name.subject());
@@ -59,13 +69,21 @@ record SubjectRights(Caller caller) {
             demand(Operation.DESCRIBE, seen.get().subject());
         } else if (!isReferredByVisible(image, uses)) {
             // The refusal must not name the subjects that have the id.
-            caller.refusal(Operation.DESCRIBE, Resource.subject(Names.ANY)).ifPresent(RefusedException::raise);
+            caller.refusal(Operation.DESCRIBE, Resource.subject(Names.ANY))
+                    .map(
+                            why -> !why.code().isDenial()
+                                    ? why
+                                    : new Failure(
+                                            why.code(),
+                                            caller.identity().principal() + " may not read schema " + id.number()
+                                                    + "; that needs the right to describe its subject or its topic, which for a dead letter is the topic that it came from"))
+                    .ifPresent(RefusedException::raise);
             uses.forEach(use -> demand(Operation.DESCRIBE, use.subject()));
         }
     }
 
     boolean maySee(SubjectName subject) {
-        return caller.may(Operation.DESCRIBE, Resource.subject(subject.toString()));
+        return caller.may(Operation.DESCRIBE, resourceOf(Operation.DESCRIBE, subject));
     }
 
     boolean maySee(Version version) {

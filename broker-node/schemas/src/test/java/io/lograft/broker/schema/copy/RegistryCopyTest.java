@@ -116,10 +116,41 @@ class RegistryCopyTest {
         source.ask("DELETE /subjects/s?permanent=true");
         source.register("s", "'string'");
 
-        assertThat(mirror.copyAll()).singleElement().asString().contains("keeps the id 1");
+        assertThat(mirror.copyAll())
+                .singleElement()
+                .asString()
+                .contains("The id 1 has moved to subject 's~replaced-1'");
 
         assertThat(target.ask("GET /schemas/ids/1/schema").body()).isEqualTo("\"int\"");
         assertThat(target.ask("GET /schemas/ids/2/schema").body()).isEqualTo("\"string\"");
+    }
+
+    @Test
+    void everyIdKeepsItsMeaningWhenWhatItRefersToIsRecreated() throws IOException {
+        String refers = ",'references':[{'name':'Order','subject':'price','version':1}]";
+        source.register("price", recordWith("net", "tax"));
+        source.register("sales-value", "['null','Order']", refers);
+        source.register("sales-value", "['null','Order','int']", refers);
+        mirror.copyAll();
+        String old = source.ask("GET /schemas/ids/2/schema?format=resolved").body();
+        RegistryMerge outdated =
+                RegistryMerge.of(new ForeignRegistry(this::fetch).read().transfer());
+        for (String subject : List.of("sales-value", "price")) {
+            source.ask("DELETE /subjects/" + subject);
+            source.ask("DELETE /subjects/" + subject + "?permanent=true");
+        }
+        source.register("price", recordWith("tax", "net"));
+        source.register("sales-value", "['null','Order']", refers);
+
+        assertThat(mirror.copyAll()).hasSize(2);
+
+        assertThat(target.ask("GET /schemas/ids/2/schema?format=resolved").body())
+                .isEqualTo(old);
+        for (String path : List.of("/schemas/ids/5?format=resolved", "/subjects/sales-value/versions/latest")) {
+            assertThat(target.ask("GET " + path)).isEqualTo(source.ask("GET " + path));
+        }
+        assertThat(mirror.copyAll()).isEmpty();
+        assertThatThrownBy(() -> target.store.change(outdated::decide)).hasMessageContaining("the older id 1");
     }
 
     @Test

@@ -3,6 +3,10 @@ package io.lograft.broker.schema.records;
 import static io.lograft.broker.schema.rest.RestRig.recordWith;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.schema.DecodedPart;
+import io.lograft.broker.schema.RecordDecoder;
+import io.lograft.broker.schema.format.RecordPart;
+import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.broker.schema.registry.ParsedSchemas;
 import io.lograft.broker.schema.registry.SchemaId;
 import io.lograft.broker.schema.rest.RestRig;
@@ -14,6 +18,8 @@ import io.lograft.record.Compression;
 import io.lograft.record.RecordBatch;
 import io.lograft.record.RecordFault;
 import io.lograft.record.RecordHeader;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -134,5 +140,25 @@ final class BatchSchemasTest {
 
     private static byte[] bytes(String hex) {
         return hex == null ? null : HexFormat.of().parseHex(hex);
+    }
+
+    @Test
+    void aRecordMayFitItsSubjectInAnyContext() {
+        api.register(":.us:orders-value", "'string'");
+        SchemaFaults faults = check(
+                Map.of("value.schema.validation", "payload"),
+                batch -> Stream.of("02", "046869", "0468")
+                        .forEach(value -> batch.append(0, null, bytes("0000000001" + value))));
+        assertThat(faults.named()).extracting(RecordFault::index).containsExactly(2);
+    }
+
+    @Test
+    void aDeadLetterIsDecodedInTheContextOfItsFirstTopic() {
+        api.register(":.us:paid-value", recordWith("euros"));
+        RecordDecoder decoder = new RecordDecoder(path -> api.ask("GET " + path).body(), 100, () -> 0);
+        List<RecordHeader> headers =
+                List.of(new RecordHeader("__dlq.errors.topic", "paid".getBytes(StandardCharsets.UTF_8)));
+        assertThat(decoder.decode("dlq.q", RecordPart.VALUE, ByteBuffer.wrap(bytes("000000000106")), headers))
+                .isEqualTo(new DecodedPart.Decoded("1", SchemaFormat.AVRO, "Order", "{\"euros\":3}"));
     }
 }

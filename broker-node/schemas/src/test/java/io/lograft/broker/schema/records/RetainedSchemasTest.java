@@ -9,8 +9,11 @@ import io.lograft.access.Operation;
 import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.schema.format.Verdict;
+import io.lograft.broker.schema.registry.RegistryException;
+import io.lograft.broker.schema.registry.SchemaDeletion;
 import io.lograft.broker.schema.registry.SubjectName;
 import io.lograft.broker.schema.rest.RestRig;
+import io.lograft.broker.schema.service.RegistryChanges;
 import io.lograft.broker.schema.store.ModelSchemaLog;
 import io.lograft.model.SchemaDefinition;
 import java.util.List;
@@ -46,11 +49,13 @@ final class RetainedSchemasTest {
     @Test
     void aSchemaStaysUntilRetentionHasRemovedItsRecordsFromEveryTopic() {
         records.ids.putAll(Map.of("orders", List.of(1, 2), "copy", List.of(1), "other", List.of(2)));
-        assertThat(refusal()).contains("records of topics copy, orders use the schema", "force");
-
-        records.starts.put("copy", 1);
-        assertThat(refusal()).contains("records of topic orders use");
+        assertThat(refusal()).contains("records of topic orders use the schema", "force");
+        assertThat(records.readCount)
+                .as("a find in the subject's own topic ends the search")
+                .isEqualTo(2);
         records.starts.put("orders", 1);
+        assertThat(refusal()).contains("records of topic copy use");
+        records.starts.put("copy", 1);
         assertDeleted(DELETE);
         assertThat(records.readCount).isEqualTo(4);
     }
@@ -81,6 +86,20 @@ final class RetainedSchemasTest {
     }
 
     @Test
+    void onlyASearchThatMayStillSucceedCountsItsUnreadRecords() {
+        records.ids.put("big", List.of(2, 1, 2));
+        records.recordsPerRead = 1;
+        RegistryChanges changes = api.changes;
+        SchemaDeletion deletion = new SchemaDeletion(SubjectName.parse("orders-value"), 1, true);
+        for (long unread : List.of(2L, 0L)) {
+            assertThatThrownBy(() -> changes.delete(api.access.caller("admin", ""), deletion))
+                    .isInstanceOfSatisfying(
+                            RegistryException.class,
+                            refused -> assertThat(refused.unreadCount()).isEqualTo(unread));
+        }
+    }
+
+    @Test
     void whatCannotBeReadKeepsTheSchema() {
         records.ids.put("dark", List.of());
         records.leaderless.add("dark");
@@ -102,9 +121,9 @@ final class RetainedSchemasTest {
 
     @Test
     void aRecreatedTopicIsReadAgain() {
-        records.ids.putAll(Map.of("orders", List.of(1), "other", List.of(2)));
+        records.ids.putAll(Map.of("copy", List.of(1), "other", List.of(2)));
         refusal();
-        records.ids.putAll(Map.of("orders", List.of(2), "other", List.of(1)));
+        records.ids.putAll(Map.of("copy", List.of(2), "other", List.of(1)));
         records.history++;
 
         assertThat(refusal()).contains("records of topic other use");
@@ -150,10 +169,12 @@ final class RetainedSchemasTest {
     }
 
     private Verdict check(String user, String topic) {
-        return api.guards.checkAgainstTopic(
-                api.access.caller(user, ""),
-                SubjectName.parse("orders-value"),
-                SchemaDefinition.of("AVRO", recordWith("a", "b").replace('\'', '"')),
-                topic);
+        return api.guards
+                .checkAgainstTopic(
+                        api.access.caller(user, ""),
+                        SubjectName.parse("orders-value"),
+                        SchemaDefinition.of("AVRO", recordWith("a", "b").replace('\'', '"')),
+                        topic)
+                .verdict();
     }
 }

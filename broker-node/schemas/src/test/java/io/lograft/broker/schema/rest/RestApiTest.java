@@ -43,6 +43,8 @@ class RestApiTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             GET /subjects/none/versions                   |                              | 40401
             GET /subjects/a/versions/2                    |                              | 40402
+            POST /compatibility/subjects/none/versions/1  | {'schema':'\\'int\\''}       | 40402
+            GET /schemas?ruleType=CEL                     |                              | 400
             GET /schemas/ids/2                            |                              | 40403
             GET /schemas/ids/99999999999                  |                              | 40403
             POST /subjects/a                              | {'schema':'\\'int\\''}       | 40403
@@ -237,6 +239,10 @@ class RestApiTest {
         assertThat(api.ask("POST /contexts/eu/subjects/t/versions", body("'int'", ""))
                         .number("id"))
                 .isEqualTo(2);
+        assertThat(api.ask("GET /contexts?contextPrefix=.e").quoted()).isEqualTo("['.eu']");
+        assertThat(api.ask("GET /subjects/t/versions/1").quoted()).startsWith("{'subject':':.eu:t'");
+        assertThat(api.ask("POST /subjects/t", body("'int'", "")).number("version"))
+                .isEqualTo(2);
         assertThat(api.ask("GET /contexts").quoted()).isEqualTo("['.','.eu']");
         assertThat(api.ask("GET /subjects").quoted()).isEqualTo("['s',':.eu:t']");
         assertThat(api.ask("GET /subjects?subjectPrefix=:.eu:").quoted()).isEqualTo("[':.eu:t']");
@@ -291,5 +297,25 @@ class RestApiTest {
         assertThat(api.ask("DELETE /subjects/s", "", Map.of("origin", List.of("http://elsewhere.test")))
                         .errorCode())
                 .isEqualTo(40301);
+    }
+
+    @Test
+    void theFirstVersionOfANameCounts() {
+        api.register("order", recordWith("a"));
+        api.register("box", BOX, REFERS);
+        api.register("order", recordWith("a", "b?"));
+        int id = api.register(
+                        "both", "['Box','Order']", REFERS.replace("]", ",{'name':'Box','subject':'box','version':1}]"))
+                .number("id");
+        assertThat(api.ask("GET /schemas/ids/" + id + "/schema?format=resolved").quoted())
+                .contains("'name':'b'");
+    }
+
+    @Test
+    void theGlobalContextHasTheDefaultsOfAll() {
+        api.ask("PUT /mode/:.__GLOBAL:", "{'mode':'READONLY'}");
+        api.ask("PUT /mode/:.eu:", "{'mode':'READWRITE'}");
+        assertThat(api.register("s", "'int'").errorCode()).isEqualTo(42205);
+        assertThat(api.register(":.eu:s", "'int'").number("id")).isOne();
     }
 }

@@ -38,6 +38,7 @@ public final class RestRig {
     public final SchemaStore store;
     public final ModelRecords records = new ModelRecords();
     public final RecordGuards guards;
+    public final RegistryChanges changes;
     public final TestAccess access;
     private final RestFront front;
     private String user = "admin";
@@ -74,9 +75,10 @@ public final class RestRig {
         store = new SchemaStore(log, log);
         SchemaWork work = new SchemaWork(new ParsedSchemas(), Runnable::run);
         guards = new RecordGuards(store, work, new RetainedSchemas(records, log));
+        changes = new RegistryChanges(store, work, guards, Optional::empty);
         front = new RestFront(
                 new RegistryReads(store, work),
-                new RegistryChanges(store, work, guards, Optional::empty),
+                changes,
                 request -> {
                     if (user.isEmpty()) {
                         throw RefusedException.unauthenticated("sign in");

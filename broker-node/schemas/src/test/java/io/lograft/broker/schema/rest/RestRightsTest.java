@@ -111,4 +111,22 @@ class RestRightsTest {
         assertThat(api.ask("GET /associations/resources/-/orders").errorCode()).isEqualTo(404);
         assertThat(api.ask("GET /schemas/ids/1").errorCode()).isEqualTo(40101);
     }
+
+    @Test
+    void theReadersOfATopicReadItsReplacedVersions() {
+        api.register("orders-value~replaced-4", "'long'");
+        assertThat(api.as("reader").ask("GET /schemas/ids/4").status()).isEqualTo(200);
+        assertThat(api.ask("GET /schemas/ids/3").body())
+                .contains("for a dead letter")
+                .doesNotContain("subject:*");
+    }
+
+    @Test
+    void theSearchOfOtherContextsNeedsTheRightThere() {
+        api.register(":.eu:other", "'long'");
+        assertThat(api.as("other").ask("GET /subjects/other/versions/1").errorCode())
+                .isEqualTo(40401);
+        assertThat(api.ask("POST /subjects/other", RestRig.body("'long'", "")).errorCode())
+                .isEqualTo(40401);
+    }
 }

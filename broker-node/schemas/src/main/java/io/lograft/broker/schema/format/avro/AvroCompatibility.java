@@ -3,6 +3,9 @@ package io.lograft.broker.schema.format.avro;
 import io.lograft.broker.schema.format.ComparedPairs;
 import io.lograft.broker.schema.format.Comparison;
 import io.lograft.broker.schema.format.Findings;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,6 +30,7 @@ final class AvroCompatibility {
 
     private final Comparison comparison;
     private final ComparedPairs<Schema> pairs;
+    private final IdentityHashMap<Schema, Map<String, List<Schema>>> branchesByName = new IdentityHashMap<>();
 
     private AvroCompatibility(Comparison comparison) {
         this.comparison = comparison;
@@ -69,7 +73,7 @@ final class AvroCompatibility {
         Findings closest = Findings.refusal(
                 "may be " + writer.getName() + " in " + comparison.writer() + ", but not in " + comparison.reader(),
                 comparison.cure("add that type to the union", "leave that type out"));
-        for (Schema branch : union.getTypes()) {
+        for (Schema branch : candidates(union, writer)) {
             Findings found = pairs.compare(branch, writer);
             if (found.isCompatible()) {
                 return found;
@@ -79,6 +83,36 @@ final class AvroCompatibility {
             }
         }
         return closest;
+    }
+
+    /** Only a branch with its name or alias can read a named type, so a large union is not searched. */
+    private List<Schema> candidates(Schema union, Schema writer) {
+        Map<String, List<Schema>> byName = branchesByName.computeIfAbsent(union, AvroCompatibility::byName);
+        return (isNamed(writer) ? Stream.of("." + writer.getFullName(), writer.getName()) : Stream.of(""))
+                .flatMap(name -> byName.getOrDefault(name, List.of()).stream())
+                .toList();
+    }
+
+    /** A full name begins with a dot here, and unnamed types have the empty name. */
+    private static Map<String, List<Schema>> byName(Schema union) {
+        Map<String, List<Schema>> byName = new HashMap<>();
+        for (Schema branch : union.getTypes()) {
+            Stream<String> names = isNamed(branch)
+                    ? Stream.concat(
+                            Stream.of(branch.getName(), "." + branch.getFullName()),
+                            branch.getAliases().stream().map(alias -> "." + alias))
+                    : Stream.of("");
+            names.forEach(name ->
+                    byName.computeIfAbsent(name, first -> new ArrayList<>()).add(branch));
+        }
+        return byName;
+    }
+
+    private static boolean isNamed(Schema type) {
+        return switch (type.getType()) {
+            case RECORD, ENUM, FIXED -> true;
+            default -> false;
+        };
     }
 
     private Findings names(Schema reader, Schema writer) {

@@ -14,10 +14,12 @@ import org.apache.avro.Schema;
  * Reads one payload in Avro's binary encoding.
  *
  * <p>Avro's own reader builds the whole object first, and believes the counts in the payload. This one passes each
- * value on as it reads. Avro's numbers are encoded as Protobuf's are, so Protobuf's stream reads them.
+ * value on as it reads.
  */
 final class AvroPayloads {
     private static final int DEPTH_MAX = 200;
+    private static final int INT_BYTES_MAX = 5;
+    private static final int LONG_BYTES_MAX = 10;
 
     /** Nulls take no bytes, so a few bytes can stand for billions of them. */
     private static final int VALUES_PER_BYTE = 64;
@@ -97,8 +99,8 @@ final class AvroPayloads {
             case FIXED -> out.bytes(schema, in.readRawBytes(schema.getFixedSize()));
             case BYTES -> out.bytes(schema, sized());
             case STRING -> out.text(text());
-            case INT -> out.whole(schema, within(Integer.MIN_VALUE, Integer.MAX_VALUE, in.readSInt64(), "an int"));
-            case LONG -> out.whole(schema, in.readSInt64());
+            case INT -> out.whole(schema, within(Integer.MIN_VALUE, Integer.MAX_VALUE, whole(INT_BYTES_MAX), "an int"));
+            case LONG -> out.whole(schema, whole(LONG_BYTES_MAX));
             case FLOAT -> out.real(in.readFloat());
             case DOUBLE -> out.real(in.readDouble());
             case BOOLEAN -> out.truth(within(0, 1, in.readRawByte(), "a boolean") == 1);
@@ -106,18 +108,31 @@ final class AvroPayloads {
         }
     }
 
+    /** Protobuf's stream would also take a number that is longer than Avro's readers allow. */
+    private long whole(int bytesMax) throws IOException {
+        long raw = 0;
+        for (int index = 0; index < bytesMax; index++) {
+            byte next = in.readRawByte();
+            raw |= (next & 0x7FL) << (7 * index);
+            if (next >= 0) {
+                return CodedInputStream.decodeZigZag64(raw);
+            }
+        }
+        throw new InvalidProtocolBufferException("a number does not end");
+    }
+
     /** A negative count is followed by the block's size in bytes. */
     private long blockCount() throws IOException {
-        long count = in.readSInt64();
+        long count = whole(LONG_BYTES_MAX);
         if (count < 0) {
-            in.readSInt64();
+            whole(LONG_BYTES_MAX);
         }
         return count == Long.MIN_VALUE ? Long.MAX_VALUE : Math.abs(count);
     }
 
     /** The stream checks the length against the bytes that it has, before it allocates. */
     private byte[] sized() throws IOException {
-        return in.readRawBytes(Math.clamp(in.readSInt64(), -1, Integer.MAX_VALUE));
+        return in.readRawBytes(Math.clamp(whole(LONG_BYTES_MAX), -1, Integer.MAX_VALUE));
     }
 
     private String text() throws IOException {
@@ -138,7 +153,7 @@ final class AvroPayloads {
     }
 
     private <T> T chosen(List<T> choices, String kind) throws IOException {
-        long index = in.readSInt64();
+        long index = whole(INT_BYTES_MAX);
         if (index < 0 || index >= choices.size()) {
             throw new DecodeException("it has index " + index + " for a " + choices.size() + "-way " + kind);
         }

@@ -11,9 +11,10 @@ import io.lograft.broker.schema.format.PayloadSchema;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.broker.schema.format.SchemaSource;
+import io.lograft.broker.schema.format.SharedImports;
 import java.io.IOException;
 import java.util.List;
-import org.apache.avro.NameValidator;
+import java.util.Optional;
 import org.apache.avro.Schema;
 
 /** An Avro schema. Its meaning has all properties, because Parsing Canonical Form drops defaults and logical types. */
@@ -21,22 +22,33 @@ public final class AvroSchema extends ParsedSchema implements PayloadSchema {
     private final String text;
     private final Schema root;
     private final String meaning;
+    private final int ownChars;
 
-    private AvroSchema(String text, Schema root) throws InvalidSchemaException {
+    private AvroSchema(String text, Schema root, int ownChars) throws InvalidSchemaException {
         this.text = text;
         this.root = root;
+        this.ownChars = ownChars;
         this.meaning = digest(JsonText.canonical(JsonText.parseSchema(root.toString())));
     }
 
-    public static AvroSchema parse(String text, List<SchemaSource> references, Origin origin)
+    public static AvroSchema parse(String source, List<SchemaSource> references, Origin origin, SharedImports shared)
             throws InvalidSchemaException {
-        Schema.Parser parser = origin == Origin.NEW
-                ? new Schema.Parser()
-                : new Schema.Parser(NameValidator.NO_VALIDATION).setValidateDefaults(false);
-        for (SchemaSource reference : references) {
-            parser.parse(reference.text());
+        String text = AvroText.plain(source);
+        if (origin == Origin.NEW) {
+            // Avro's parser does not tell the line of a syntax error.
+            var unused = JsonText.parseSchema(text);
         }
-        return new AvroSchema(text, parser.parse(text));
+        Optional<Schema> linked = AvroText.linked(text, references, origin, shared);
+        if (linked.isPresent()) {
+            return new AvroSchema(text, linked.get(), text.length());
+        }
+        Schema root = AvroText.copied(text, references, origin);
+        return new AvroSchema(text, root, root.toString().length());
+    }
+
+    @Override
+    public int ownChars() {
+        return ownChars;
     }
 
     @Override

@@ -1,145 +1,154 @@
 package io.lograft.broker.schema.format.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lograft.broker.schema.format.ComparedPairs;
 import io.lograft.broker.schema.format.Comparison;
 import io.lograft.broker.schema.format.Findings;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.stream.IntStream;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Whether one JSON Schema accepts the documents of another. This class takes references, {@code allOf}, branches and
- * lists of types apart, until {@link JsonKeywords} can compare two plain schemas.
+ * Whether one JSON Schema accepts the documents of another. Each condition of the reader must follow from those of the
+ * writer together. This class takes the branches of both apart, until {@link JsonKeywords} can compare plain schemas.
  */
 final class JsonCompatibility {
-    private static final List<String> COMBINING = List.of("$ref", "allOf", "anyOf", "oneOf");
+    /** The branches of a choice, also by their {@link JsonShape#marks}. */
+    private record Union(List<JsonShape> branches, Map<Integer, List<JsonShape>> byMark) {}
 
-    private final JsonDocuments readers;
-    private final JsonDocuments writers;
+    private final Set<String> changedPointers;
     private final Comparison comparison;
-    private final ComparedPairs<JsonNode> pairs;
+    private final ComparedPairs<JsonShape> pairs;
     private final JsonKeywords keywords;
+    private final IdentityHashMap<JsonShape, Union> unions = new IdentityHashMap<>();
 
-    /** The pairs are known by identity, so a schema must have the same pieces each time. */
-    private final IdentityHashMap<JsonNode, List<JsonNode>> knownParts = new IdentityHashMap<>();
-
-    private final IdentityHashMap<JsonNode, List<JsonNode>> knownBranches = new IdentityHashMap<>();
-
-    JsonCompatibility(JsonDocuments readers, JsonDocuments writers, Comparison comparison) {
-        this.readers = readers;
-        this.writers = writers;
+    private JsonCompatibility(Set<String> changedPointers, Comparison comparison) {
+        this.changedPointers = changedPointers;
         this.comparison = comparison;
-        this.pairs = new ComparedPairs<>(comparison, this::schemas);
-        this.keywords = new JsonKeywords(
-                comparison,
-                this::compare,
-                (mine, theirs) -> new JsonCompatibility(writers, readers, comparison).compare(theirs, mine));
+        this.pairs = new ComparedPairs<>(comparison, this::shapes);
+        this.keywords = new JsonKeywords(comparison, pairs::compare, this::isSame);
     }
 
-    Findings compare(JsonNode reader, JsonNode writer) {
-        return pairs.compare(reader, writer);
+    static Findings of(JsonDocuments reader, JsonDocuments writer, Comparison comparison) {
+        return new JsonCompatibility(reader.changedIn(writer), comparison)
+                .pairs.compare(new JsonShapes(reader, comparison).root(), new JsonShapes(writer, comparison).root());
     }
 
-    private Findings schemas(JsonNode reader, JsonNode writer) {
-        if (JsonKeywords.allowsAll(reader) || JsonKeywords.allowsNothing(writer)) {
+    private boolean isSame(JsonNode one, JsonNode other) {
+        return one.equals(other) && JsonDocuments.pointersIn(one).noneMatch(changedPointers::contains);
+    }
+
+    private Findings shapes(JsonShape reader, JsonShape writer) {
+        Findings found = Findings.NONE;
+        for (JsonNode demand : reader.parts().toList()) {
+            if (writer.parts().noneMatch(promise -> isSame(demand, promise))) {
+                found = found.and(follows(reader.maker().of(demand), writer));
+            }
+        }
+        return found;
+    }
+
+    /** The demand has one part. */
+    private Findings follows(JsonShape demand, JsonShape writer) {
+        if (writer.allowsNothing()) {
             return Findings.NONE;
         }
-        List<JsonNode> demanded = knownParts.computeIfAbsent(reader, schema -> parts(schema, readers));
-        List<JsonNode> promised = knownParts.computeIfAbsent(writer, schema -> parts(schema, writers));
-        if (!isItself(demanded, reader) || !isItself(promised, writer)) {
-            return IntStream.range(0, demanded.size())
-                    .mapToObj(index -> followsFromSome(demanded.get(index), promised, index))
-                    .reduce(Findings.NONE, Findings::and);
+        List<JsonNode> choices = choicesThatMatter(demand, writer);
+        if (choices.isEmpty()) {
+            return demand.choices().isEmpty() ? keywords.compare(demand, writer) : readBySome(demand, writer);
         }
-        List<JsonNode> accepted = knownBranches.computeIfAbsent(reader, JsonCompatibility::branches);
-        List<JsonNode> written = knownBranches.computeIfAbsent(writer, JsonCompatibility::branches);
-        if (!isItself(accepted, reader) || !isItself(written, writer)) {
-            return written.stream().map(branch -> readBySome(accepted, branch)).reduce(Findings.NONE, Findings::and);
-        }
-        return keywords.compare(reader, writer);
-    }
-
-    @SuppressWarnings("ReferenceEquality") // Equal trees may have different targets.
-    private static boolean isItself(List<JsonNode> pieces, JsonNode schema) {
-        return pieces.size() == 1 && pieces.getFirst() == schema;
-    }
-
-    private Findings followsFromSome(JsonNode demand, List<JsonNode> promised, int index) {
-        for (JsonNode promise : promised) {
-            Findings found = compare(demand, promise);
-            if (found.isCompatible()) {
-                return found;
+        List<JsonNode> others = new ArrayList<>(writer.parts().toList());
+        others.remove(choices.getFirst());
+        Findings found = Findings.NONE;
+        for (JsonNode branch : choices.getFirst().get("anyOf")) {
+            found = found.and(
+                    pairs.compare(demand, writer.maker().of(Stream.concat(others.stream(), Stream.of(branch)))));
+            // A branch that fails was compared with all of the reader's, which must not happen for each.
+            if (!found.isCompatible()) {
+                break;
             }
         }
-        return index < promised.size()
-                ? compare(demand, promised.get(index))
+        return found;
+    }
+
+    /** Each choice multiplies the cases. So of several, those about other properties than the demand's are left whole. */
+    private static List<JsonNode> choicesThatMatter(JsonShape demand, JsonShape writer) {
+        JsonNode demanded = demand.parts().findFirst().orElseThrow();
+        if (writer.choices().size() <= 1 || demanded.has("additionalProperties")) {
+            return writer.choices();
+        }
+        Set<String> names = demand.maker().mentionedIn(demanded);
+        return writer.choices().stream()
+                .filter(choice -> {
+                    Set<String> own = writer.maker().mentionedIn(choice);
+                    return names.isEmpty() || own.isEmpty() || !Collections.disjoint(names, own);
+                })
+                .toList();
+    }
+
+    /** Tries the branches first that share the writer's rarest mark, so that a large union is not searched. */
+    private Findings readBySome(JsonShape choice, JsonShape writer) {
+        Union union = unions.computeIfAbsent(choice, JsonCompatibility::union);
+        List<JsonShape> likely = writer.marks()
+                .map(union.byMark::get)
+                .filter(Objects::nonNull)
+                .min(Comparator.comparingInt(List::size))
+                .orElse(List.of());
+        Set<String> names = writer.names().collect(Collectors.toSet());
+        String type = writer.typeName();
+        Findings closest = Findings.NONE;
+        for (List<JsonShape> branches : List.of(likely, union.branches)) {
+            for (JsonShape branch : branches) {
+                // If properties may come and go, an object without any of the writer's would read everything.
+                if (comparison.isLenient() && !closest.isCompatible() && isStranger(branch, names)) {
+                    continue;
+                }
+                Findings found = pairs.compare(branch, writer);
+                if (found.isCompatible()) {
+                    return found;
+                }
+                if (closest.isCompatible() && branch.typeName().equals(type)) {
+                    closest = found;
+                }
+            }
+        }
+        return !closest.isCompatible()
+                ? closest
                 : Findings.refusal(
-                        "has a further condition, such as a branch of allOf, in " + comparison.reader() + " that "
-                                + comparison.writer() + " lacks",
-                        comparison.cure("leave it out", "keep it"));
+                        "has a branch" + (type.isEmpty() ? "" : " of type " + type) + " in " + comparison.writer()
+                                + ", but not in " + comparison.reader(),
+                        comparison.cure("keep that branch", "leave that branch out"));
     }
 
-    private Findings readBySome(List<JsonNode> accepted, JsonNode written) {
-        String type = JsonKeywords.type(written.has("$ref") ? writers.target(written) : written);
-        Findings closest = Findings.refusal(
-                "has a branch" + (type.isEmpty() ? "" : " of type " + type) + " in " + comparison.writer()
-                        + ", but not in " + comparison.reader(),
-                comparison.cure("keep that branch", "leave that branch out"));
-        for (JsonNode branch : accepted) {
-            Findings found = compare(branch, written);
-            if (found.isCompatible()) {
-                return found;
-            }
-            if (JsonKeywords.type(branch.has("$ref") ? readers.target(branch) : branch)
-                    .equals(type)) {
-                closest = found;
-            }
-        }
-        return closest;
+    private static boolean isStranger(JsonShape branch, Set<String> names) {
+        return !names.isEmpty()
+                && branch.names().findAny().isPresent()
+                && branch.names().noneMatch(names::contains);
     }
 
-    /** The schemas that a document must all fit. */
-    private static List<JsonNode> parts(JsonNode schema, JsonDocuments documents) {
-        if (!(schema instanceof ObjectNode whole) || COMBINING.stream().noneMatch(schema::has)) {
-            return List.of(schema);
+    private static Union union(JsonShape choice) {
+        Union union = new Union(
+                choice.choices()
+                        .getFirst()
+                        .get("anyOf")
+                        .valueStream()
+                        .map(choice.maker()::of)
+                        .toList(),
+                new HashMap<>());
+        for (JsonShape branch : union.branches) {
+            branch.marks()
+                    .forEach(mark -> union.byMark
+                            .computeIfAbsent(mark, first -> new ArrayList<>())
+                            .add(branch));
         }
-        List<JsonNode> parts = new ArrayList<>();
-        ObjectNode own = copy(whole).remove(COMBINING);
-        if (!JsonKeywords.allowsAll(own)) {
-            parts.add(own);
-        }
-        if (schema.has("$ref")) {
-            parts.add(documents.target(schema));
-        }
-        schema.path("allOf").forEach(parts::add);
-        boolean isOnlyBranches = parts.isEmpty() && schema.has("anyOf") != schema.has("oneOf");
-        Stream.of("anyOf", "oneOf")
-                .filter(schema::has)
-                .forEach(keyword -> parts.add(copy(whole).retain(keyword)));
-        return isOnlyBranches ? List.of(schema) : parts.isEmpty() ? List.of(own) : parts;
-    }
-
-    /** The schemas of which a document must fit one. */
-    private static List<JsonNode> branches(JsonNode schema) {
-        if (schema.has("anyOf") || schema.has("oneOf")) {
-            return schema.path(schema.has("anyOf") ? "anyOf" : "oneOf")
-                    .valueStream()
-                    .toList();
-        }
-        if (schema instanceof ObjectNode whole && schema.path("type").isArray()) {
-            return schema.get("type")
-                    .valueStream()
-                    .<JsonNode>map(type -> copy(whole).put("type", type.asText()))
-                    .toList();
-        }
-        return List.of(schema);
-    }
-
-    private static ObjectNode copy(ObjectNode schema) {
-        return schema.objectNode().setAll(schema);
+        return union;
     }
 }

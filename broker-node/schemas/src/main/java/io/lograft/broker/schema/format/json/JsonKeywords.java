@@ -4,118 +4,70 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.lograft.broker.schema.format.Comparison;
 import io.lograft.broker.schema.format.DecodeException;
 import io.lograft.broker.schema.format.Findings;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/** Compares the keywords of two JSON Schemas that have at most one type, and combine no others. */
+/** Whether the keywords of a reader that is one plain schema follow from the plain parts of a writer. */
 final class JsonKeywords {
     /** Confluent's verdicts ignore these, so a change gets only a warning. */
-    private static final List<String> NOT_COMPARED = List.of(
-            "if",
-            "then",
-            "else",
-            "contains",
-            "minContains",
-            "maxContains",
-            "propertyNames",
-            "patternProperties",
-            "unevaluatedItems",
-            "unevaluatedProperties");
-
-    private static final Set<String> CONSTRAINING = Stream.concat(
-                    NOT_COMPARED.stream(),
-                    Stream.of(
-                            ("$ref allOf anyOf oneOf not type enum const minLength maxLength pattern minimum maximum exclusiveMinimum"
-                                            + " exclusiveMaximum multipleOf minItems maxItems uniqueItems items prefixItems additionalItems minProperties"
-                                            + " maxProperties properties additionalProperties required dependencies dependentRequired dependentSchemas")
-                                    .split(" ", -1)))
-            .collect(Collectors.toUnmodifiableSet());
+    private static final List<String> NOT_COMPARED =
+            List.of("if", "then", "else", "contains", "minContains", "maxContains", "propertyNames");
 
     private final Comparison comparison;
-    private final BiFunction<JsonNode, JsonNode, Findings> reversed;
+    private final BiFunction<JsonShape, JsonShape, Findings> inner;
+    private final BiPredicate<JsonNode, JsonNode> isSame;
     private final JsonMembers members;
 
-    /** Both functions take the reader's and the writer's schema. With {@code reversed} the writer's is to read. */
     JsonKeywords(
             Comparison comparison,
-            BiFunction<JsonNode, JsonNode, Findings> inner,
-            BiFunction<JsonNode, JsonNode, Findings> reversed) {
+            BiFunction<JsonShape, JsonShape, Findings> inner,
+            BiPredicate<JsonNode, JsonNode> isSame) {
         this.comparison = comparison;
-        this.reversed = reversed;
+        this.inner = inner;
+        this.isSame = isSame;
         this.members = new JsonMembers(comparison, inner);
     }
 
-    /** An absent schema allows all too. */
-    static boolean allowsAll(JsonNode schema) {
-        return !allowsNothing(schema)
-                && schema.propertyStream().noneMatch(keyword -> CONSTRAINING.contains(keyword.getKey()));
-    }
-
-    static boolean allowsNothing(JsonNode schema) {
-        return schema.isBoolean() && !schema.booleanValue();
-    }
-
-    /** The type that a schema names, or that it evidently means. Empty if it has none. */
-    static String type(JsonNode schema) {
-        if (schema.has("type")) {
-            return schema.get("type").asText();
-        }
-        List<String> ofValues =
-                values(schema).map(JsonKeywords::typeOfValue).distinct().toList();
-        if (ofValues.size() == 1) {
-            return ofValues.getFirst();
-        }
-        return schema.has("properties") ? "object" : schema.has("items") ? "array" : "";
-    }
-
-    private static String typeOfValue(JsonNode value) {
-        return value.isIntegralNumber() ? "integer" : value.getNodeType().name().toLowerCase(Locale.ROOT);
-    }
-
-    private static Stream<JsonNode> values(JsonNode schema) {
-        return schema.has("const")
-                ? Stream.of(schema.get("const"))
-                : schema.path("enum").valueStream();
-    }
-
-    Findings compare(JsonNode reader, JsonNode writer) {
-        if (allowsNothing(reader)) {
+    Findings compare(JsonShape reader, JsonShape writer) {
+        if (reader.allowsNothing()) {
             return Findings.refusal(
                     "is forbidden in " + comparison.reader() + ", but not in " + comparison.writer(),
                     "keep it as it was");
         }
-        String read = reader.path("type").asText("");
-        String written = type(writer);
-        if (!read.isEmpty() && !read.equals(written) && !(read.equals("number") && written.equals("integer"))) {
+        String read = reader.all("type").findFirst().map(JsonNode::asText).orElse("");
+        List<String> types = writer.types();
+        if (!read.isEmpty() && !types.stream().allMatch(type -> JsonShape.includes(read, type))) {
             return Findings.refusal(
-                    "is " + comparison.contrast(read, written.isEmpty() ? "of any type" : written),
+                    "is " + comparison.contrast(read, writer.typeName().isEmpty() ? "of any type" : writer.typeName()),
                     comparison.cure("keep the type, or allow both", "keep the type"));
         }
-        Stream<String> types =
-                written.isEmpty() ? Stream.of("string", "number", "array", "object") : Stream.of(written);
-        return types.map(type -> ofType(type, reader, writer))
-                .reduce(enums(reader, writer), Findings::and)
-                .and(demands(
+        Findings found = enums(reader, writer);
+        for (String type : types) {
+            found = found.and(ofType(type, reader, writer));
+        }
+        return found.and(demands(
                         reader,
                         writer,
                         "not",
-                        (mine, theirs) -> reversed.apply(mine, theirs).isCompatible()))
+                        (mine, theirs) -> inner.apply(
+                                        writer.maker().of(theirs),
+                                        reader.maker().of(mine))
+                                .isCompatible()))
                 .and(notCompared(reader, writer));
     }
 
-    private Findings ofType(String type, JsonNode reader, JsonNode writer) {
+    private Findings ofType(String type, JsonShape reader, JsonShape writer) {
         return switch (type) {
             case "string" ->
                 bounds(reader, writer, "minLength", "maxLength")
                         .and(demands(reader, writer, "pattern", JsonNode::equals));
             case "number", "integer" ->
-                bounds(reader, writer, "minimum", "maximum")
-                        .and(bounds(reader, writer, "exclusiveMinimum", "exclusiveMaximum"))
+                bound(reader, writer, "minimum", "exclusiveMinimum", 1)
+                        .and(bound(reader, writer, "maximum", "exclusiveMaximum", -1))
                         .and(demands(reader, writer, "multipleOf", JsonKeywords::divides));
             case "array" ->
                 bounds(reader, writer, "minItems", "maxItems")
@@ -127,18 +79,20 @@ final class JsonKeywords {
         };
     }
 
-    private Findings enums(JsonNode reader, JsonNode writer) {
-        if (!reader.has("enum") && !reader.has("const")) {
+    private Findings enums(JsonShape reader, JsonShape writer) {
+        Optional<Set<JsonNode>> known = reader.values().map(HashSet::new);
+        if (known.isEmpty()) {
             return Findings.NONE;
         }
-        if (!writer.has("enum") && !writer.has("const")) {
+        Optional<List<JsonNode>> written = writer.values();
+        if (written.isEmpty()) {
             return Findings.refusal(
                     "has a list of values in " + comparison.reader() + ", but none in " + comparison.writer(),
                     comparison.cure("leave the list out", "keep the list"));
         }
-        Set<JsonNode> known = values(reader).collect(Collectors.toSet());
-        List<JsonNode> lost =
-                values(writer).filter(value -> !known.contains(value)).toList();
+        List<JsonNode> lost = written.get().stream()
+                .filter(value -> !known.get().contains(value))
+                .toList();
         return lost.isEmpty()
                 ? Findings.NONE
                 : Findings.refusal(
@@ -147,16 +101,24 @@ final class JsonKeywords {
                         comparison.cure("keep them", "leave them out"));
     }
 
-    private Findings bounds(JsonNode reader, JsonNode writer, String lower, String upper) {
-        return demands(reader, writer, lower, (mine, theirs) -> isAtMost(mine, theirs))
-                .and(demands(reader, writer, upper, (mine, theirs) -> isAtMost(theirs, mine)));
+    private Findings bounds(JsonShape reader, JsonShape writer, String lower, String upper) {
+        return demands(reader, writer, lower, (mine, theirs) -> order(mine, theirs) <= 0)
+                .and(demands(reader, writer, upper, (mine, theirs) -> order(mine, theirs) >= 0));
     }
 
-    /** In draft 4 the exclusive bounds are booleans. */
-    private static boolean isAtMost(JsonNode low, JsonNode high) {
-        return (low.isNumber() && high.isNumber())
-                ? low.decimalValue().compareTo(high.decimalValue()) <= 0
-                : low.equals(high);
+    /** An inclusive bound may follow from an exclusive one, and the reverse. The sign is 1 for a lower bound. */
+    private Findings bound(JsonShape reader, JsonShape writer, String inclusive, String exclusive, int sign) {
+        BiPredicate<JsonNode, JsonNode> isAsWide = (mine, theirs) -> sign * order(mine, theirs) <= 0;
+        boolean isInclusiveMet = reader.all(inclusive)
+                .allMatch(mine -> writer.all(exclusive).anyMatch(theirs -> isAsWide.test(mine, theirs)));
+        boolean isExclusiveMet = reader.all(exclusive)
+                .allMatch(mine -> writer.all(inclusive).anyMatch(theirs -> sign * order(mine, theirs) < 0));
+        return (isInclusiveMet ? Findings.NONE : demands(reader, writer, inclusive, isAsWide))
+                .and(isExclusiveMet ? Findings.NONE : demands(reader, writer, exclusive, isAsWide));
+    }
+
+    private static int order(JsonNode one, JsonNode other) {
+        return one.decimalValue().compareTo(other.decimalValue());
     }
 
     private static boolean divides(JsonNode divisor, JsonNode multiple) {
@@ -164,26 +126,31 @@ final class JsonKeywords {
                 || multiple.decimalValue().remainder(divisor.decimalValue()).signum() == 0;
     }
 
-    /** Passes if the reader does not have the keyword, or if its value follows from the writer's. */
+    /** Passes if the reader does not have the keyword, or if its value follows from one of the writer's. */
     private Findings demands(
-            JsonNode reader, JsonNode writer, String keyword, BiPredicate<JsonNode, JsonNode> follows) {
-        JsonNode mine = reader.path(keyword);
-        JsonNode theirs = writer.path(keyword);
-        if (mine.isMissingNode() || allowsNothing(mine) || (!theirs.isMissingNode() && follows.test(mine, theirs))) {
+            JsonShape reader, JsonShape writer, String keyword, BiPredicate<JsonNode, JsonNode> follows) {
+        JsonNode mine = reader.plain().getFirst().path(keyword);
+        if (mine.isMissingNode()
+                || (mine.isBoolean() && !mine.booleanValue())
+                || writer.all(keyword).anyMatch(theirs -> follows.test(mine, theirs))) {
             return Findings.NONE;
         }
         return Findings.refusal(
-                "has " + keyword + " " + comparison.contrast(shown(mine), shown(theirs)),
+                "has " + keyword + " " + comparison.contrast(shown(reader, keyword), shown(writer, keyword)),
                 comparison.cure("do not add or tighten it", "do not remove or loosen it"));
     }
 
-    private static String shown(JsonNode value) {
-        return value.isMissingNode() ? "none" : DecodeException.shortened(value.toString());
+    private static String shown(JsonShape shape, String keyword) {
+        return shape.all(keyword)
+                .findFirst()
+                .map(value -> DecodeException.shortened(value.toString()))
+                .orElse("none");
     }
 
-    private Findings notCompared(JsonNode reader, JsonNode writer) {
+    private Findings notCompared(JsonShape reader, JsonShape writer) {
         return NOT_COMPARED.stream()
-                .filter(keyword -> reader.has(keyword) && !reader.get(keyword).equals(writer.get(keyword)))
+                .filter(keyword -> reader.all(keyword)
+                        .anyMatch(mine -> writer.all(keyword).noneMatch(theirs -> isSame.test(mine, theirs))))
                 .map(keyword -> Findings.warning("has another '" + keyword + "' in " + comparison.reader() + " than in "
                         + comparison.writer() + ", and this keyword is not compared"))
                 .reduce(Findings.NONE, Findings::and);

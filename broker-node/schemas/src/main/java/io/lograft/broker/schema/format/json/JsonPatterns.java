@@ -1,65 +1,72 @@
 package io.lograft.broker.schema.format.json;
 
+import io.lograft.broker.schema.format.AbandonedWork;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Compiles the regular expressions of JSON Schema so that no match takes long.
  *
- * <p>RE2J needs linear time, but has no look-ahead, and unrolls counted repetitions in memory. The JDK's engine takes
- * those expressions, and is stopped when it has looked at too many characters.
+ * <p>The JDK's matcher is tried first, as it is quick and needs little memory. If it backtracks too much or overflows
+ * its stack, {@link PatternAutomaton} gives the answer.
  */
 final class JsonPatterns {
-    private static final Pattern COUNT = Pattern.compile("(\\d{1,9})[,}]");
-    private static final long UNROLLED_MAX = 100_000;
-    private static final int LOOKS_PER_CHAR = 200;
+    private static final int STEPS_PER_CHAR = 200;
 
     private JsonPatterns() {}
 
     /** Throws an IllegalArgumentException if the expression is invalid. The test throws one if it takes too long. */
     static Predicate<String> compile(String expression) {
-        double unrolled = COUNT.matcher(expression)
-                .results()
-                .mapToDouble(count -> Math.max(1, Integer.parseInt(count.group(1))))
-                .reduce(expression.length(), (product, count) -> product * count);
-        if (unrolled > UNROLLED_MAX) {
-            return backtracking(expression);
-        }
-        try {
-            com.google.re2j.Pattern linear = com.google.re2j.Pattern.compile(expression);
-            return text -> linear.matcher(text).find();
-        } catch (com.google.re2j.PatternSyntaxException unsupported) {
-            return backtracking(expression);
-        }
+        AbandonedWork.check();
+        // An empty look-ahead asks for the text's length. So groups are counted even where they look at no character.
+        Pattern pattern = Pattern.compile(EcmaSyntax.tokens(expression).stream()
+                .map(token -> (token.equals(")") || token.equals("|")) ? "(?=)" + token : token)
+                .collect(Collectors.joining()));
+        return text -> {
+            long stepsMax = (100L + text.length() + expression.length()) * STEPS_PER_CHAR;
+            try {
+                return pattern.matcher(new CountedText(text, stepsMax))
+                        .useTransparentBounds(true)
+                        .find();
+            } catch (PatternAutomaton.Unmatchable | StackOverflowError tooMuch) {
+                return findsWithoutBacktracking(expression, text, stepsMax);
+            }
+        };
     }
 
-    private static Predicate<String> backtracking(String expression) {
-        Pattern pattern = Pattern.compile(expression);
-        return text -> pattern.matcher(new CountedText(text, expression)).find();
+    private static boolean findsWithoutBacktracking(String expression, String text, long stepsMax) {
+        try {
+            return PatternAutomaton.finds(EcmaSyntax.tokens(expression), text, stepsMax);
+        } catch (PatternAutomaton.Unmatchable tooMuch) {
+            throw new IllegalArgumentException("it takes too long to match the pattern " + expression, tooMuch);
+        }
     }
 
     private static final class CountedText implements CharSequence {
         private final String text;
-        private final String expression;
-        private long looksLeft;
+        private long stepsLeft;
 
-        CountedText(String text, String expression) {
+        CountedText(String text, long stepsMax) {
             this.text = text;
-            this.expression = expression;
-            this.looksLeft = (text.length() + 100L) * LOOKS_PER_CHAR;
+            this.stepsLeft = stepsMax;
+        }
+
+        private String counted() {
+            if (--stepsLeft < 0) {
+                throw new PatternAutomaton.Unmatchable();
+            }
+            return text;
         }
 
         @Override
         public char charAt(int index) {
-            if (--looksLeft < 0) {
-                throw new IllegalArgumentException("it takes too long to match the pattern " + expression);
-            }
-            return text.charAt(index);
+            return counted().charAt(index);
         }
 
         @Override
         public int length() {
-            return text.length();
+            return counted().length();
         }
 
         @Override

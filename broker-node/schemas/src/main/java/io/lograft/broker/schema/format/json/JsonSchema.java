@@ -1,10 +1,6 @@
 package io.lograft.broker.schema.format.json;
 
-import com.fasterxml.jackson.core.JacksonException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.google.protobuf.ByteString;
 import io.lograft.broker.schema.format.Comparison;
 import io.lograft.broker.schema.format.DecodeException;
 import io.lograft.broker.schema.format.Findings;
@@ -15,17 +11,16 @@ import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.broker.schema.format.SchemaSource;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** A JSON Schema of the drafts 4 to 2020-12. */
 public final class JsonSchema extends ParsedSchema {
-    private static final ObjectMapper PAYLOADS =
-            new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
-
     private final String text;
     private final String meaning;
-    private final JsonNode root;
+    private final String title;
+    private final JsonDraft draft;
     private final JsonDocuments documents;
     private final JsonValidator validator;
 
@@ -33,46 +28,38 @@ public final class JsonSchema extends ParsedSchema {
             throws InvalidSchemaException, IOException {
         this.text = text;
         this.meaning = digest(JsonText.canonical(JsonText.parseSchema(text)));
-        this.root = JsonDocuments.SCHEMAS.readTree(text);
+        JsonNode root = JsonTrees.schema(text);
         if (!root.isObject() && !root.isBoolean()) {
             throw new InvalidSchemaException("it is no JSON object");
         }
-        JsonValidator.Draft draft = JsonValidator.Draft.of(root);
+        this.title = root.path("title").asText("");
+        // Registries take draft 7 unless the schema names another.
+        this.draft = JsonDraft.of(root, JsonDraft.V7);
+        JsonResources resources = new JsonResources(root, draft, references);
         if (origin == Origin.NEW) {
-            draft.ofSchemas().check(root, text.length());
+            if (root.path("type").asText("").matches("record|enum|fixed")) {
+                throw new InvalidSchemaException(
+                        "it looks like Avro, but was sent as JSON Schema; give --type avro, or the schemaType AVRO");
+            }
+            JsonValidator.ofSchemas(draft).check(root, text.length());
+            resources.check();
         }
-        this.documents = new JsonDocuments(root, references);
-        this.validator = draft.validator(documents);
+        this.documents = JsonJoiner.join(root, resources);
+        this.validator = JsonValidator.of(documents);
     }
 
     public static JsonSchema parse(String text, List<SchemaSource> references, Origin origin)
             throws InvalidSchemaException {
-        JsonSchema schema;
         try {
-            schema = new JsonSchema(text, references, origin);
+            return new JsonSchema(text, references, origin);
         } catch (IOException invalid) {
             throw new InvalidSchemaException(DecodeException.detail(invalid));
         }
-        if (origin == Origin.NEW) {
-            if (!schema.documents.missing().isEmpty()) {
-                throw new InvalidSchemaException("its $ref '"
-                        + DecodeException.shortened(schema.documents.missing().getFirst())
-                        + "' leads nowhere; no URL is fetched, so register that schema and name it in the references");
-            }
-            for (String pattern : schema.documents.patterns()) {
-                requireValid(pattern);
-            }
-        }
-        return schema;
     }
 
-    private static void requireValid(String pattern) throws InvalidSchemaException {
-        try {
-            JsonPatterns.compile(pattern);
-        } catch (IllegalArgumentException invalid) {
-            throw new InvalidSchemaException("its pattern '" + DecodeException.shortened(pattern) + "' is invalid: "
-                    + DecodeException.detail(invalid));
-        }
+    @Override
+    public int ownChars() {
+        return Math.max(text.length(), documents.chars());
     }
 
     @Override
@@ -97,37 +84,27 @@ public final class JsonSchema extends ParsedSchema {
 
     @Override
     public String recordName() {
-        return root.path("title").asText("");
+        return title;
     }
 
     @Override
     public void check(SchemaEnvelope envelope) throws IOException {
-        check(ByteString.copyFrom(envelope.payload().slice()).toByteArray());
+        check(envelope.payload());
     }
 
-    private void check(byte[] payload) throws IOException {
-        JsonNode document;
-        try {
-            document = PAYLOADS.readTree(payload);
-        } catch (JacksonException malformed) {
-            throw new DecodeException("it is not valid JSON");
-        }
-        if (document.isMissingNode()) {
-            throw new DecodeException("it is empty, which is not valid JSON");
-        }
-        validator.check(document, payload.length);
+    private void check(ByteBuffer payload) throws DecodeException {
+        validator.check(JsonTrees.payload(payload, draft), payload.remaining());
     }
 
     @Override
     public byte[] payloadOf(String json, String typeName) throws IOException {
         byte[] payload = json.getBytes(StandardCharsets.UTF_8);
-        check(payload);
+        check(ByteBuffer.wrap(payload));
         return payload;
     }
 
     @Override
     protected Findings reading(ParsedSchema writer, Comparison comparison) {
-        JsonSchema other = (JsonSchema) writer;
-        return new JsonCompatibility(documents, other.documents, comparison).compare(root, other.root);
+        return JsonCompatibility.of(documents, ((JsonSchema) writer).documents, comparison);
     }
 }

@@ -13,6 +13,7 @@ import com.networknt.schema.dialect.Dialect;
 import com.networknt.schema.dialect.Dialects;
 import com.networknt.schema.keyword.AnnotationKeyword;
 import com.networknt.schema.path.PathType;
+import io.lograft.broker.schema.format.AbandonedWork;
 import io.lograft.broker.schema.format.DecodeException;
 import java.util.Comparator;
 import java.util.Locale;
@@ -36,51 +37,18 @@ final class JsonValidator {
             .formatAssertionsEnabled(false)
             .build();
 
-    /** A version of JSON Schema. */
-    static final class Draft {
-        private static final Draft SEVEN = new Draft(Dialects.getDraft7());
-        private static final Map<String, Draft> OTHERS = Map.of(
-                "draft-04", new Draft(Dialects.getDraft4()),
-                "draft-06", new Draft(Dialects.getDraft6()),
-                "2019-09", new Draft(Dialects.getDraft201909()),
-                "2020-12", new Draft(Dialects.getDraft202012()));
-
-        private final SchemaRegistry library;
-        private final JsonValidator ofSchemas;
-
-        private Draft(Dialect standard) {
-            Dialect dialect = Dialect.builder(standard)
-                    .unknownKeywordFactory((keyword, context) -> new AnnotationKeyword(keyword))
-                    .build();
-            library = SchemaRegistry.withDialect(
-                    dialect,
-                    builder -> builder.schemaRegistryConfig(CONFIG)
-                            .schemaLoader(loader -> loader.fetchRemoteResources(false)
-                                    .allow(address -> address.toString()
-                                            .matches("https?://json-schema\\.org/draft[-/][\\w/-]+"))));
-            ofSchemas = new JsonValidator(library.getSchema(SchemaLocation.of(dialect.getId())));
-        }
-
-        /** Registries take draft 7 unless {@code $schema} names another. */
-        static Draft of(JsonNode schema) {
-            String named = schema.path("$schema").asText("");
-            return OTHERS.keySet().stream()
-                    .sorted()
-                    .filter(named::contains)
-                    .findFirst()
-                    .map(OTHERS::get)
-                    .orElse(SEVEN);
-        }
-
-        /** Validates schemas of this draft. */
-        JsonValidator ofSchemas() {
-            return ofSchemas;
-        }
-
-        JsonValidator validator(JsonDocuments schema) {
-            return new JsonValidator(library.getSchema(schema.joined()));
-        }
-    }
+    private static final SchemaRegistry NEWEST = library(Dialects.getDraft202012());
+    private static final Map<JsonDraft, JsonValidator> OF_SCHEMAS = Map.of(
+            JsonDraft.V4,
+            metaschema(Dialects.getDraft4()),
+            JsonDraft.V6,
+            metaschema(Dialects.getDraft6()),
+            JsonDraft.V7,
+            metaschema(Dialects.getDraft7()),
+            JsonDraft.V2019,
+            metaschema(Dialects.getDraft201909()),
+            JsonDraft.V2020,
+            metaschema(Dialects.getDraft202012()));
 
     /** Branches within branches can take exponential time. */
     private static final class CountedExecution extends ExecutionContext {
@@ -93,6 +61,7 @@ final class JsonValidator {
 
         @Override
         public void evaluationPathAddLast(String keyword) {
+            AbandonedWork.check();
             if (--stepsLeft < 0) {
                 throw new IllegalArgumentException("it takes too long to validate by this schema");
             }
@@ -104,6 +73,31 @@ final class JsonValidator {
 
     private JsonValidator(Schema schema) {
         this.schema = schema;
+    }
+
+    static JsonValidator of(JsonDocuments schema) {
+        return new JsonValidator(NEWEST.getSchema(schema.joined()));
+    }
+
+    /** Validates the schemas of a draft. */
+    static JsonValidator ofSchemas(JsonDraft draft) {
+        return OF_SCHEMAS.get(draft);
+    }
+
+    private static JsonValidator metaschema(Dialect draft) {
+        return new JsonValidator(library(draft).getSchema(SchemaLocation.of(draft.getId())));
+    }
+
+    private static SchemaRegistry library(Dialect standard) {
+        Dialect dialect = Dialect.builder(standard)
+                .unknownKeywordFactory((keyword, context) -> new AnnotationKeyword(keyword))
+                .build();
+        return SchemaRegistry.withDialect(
+                dialect,
+                builder -> builder.schemaRegistryConfig(CONFIG)
+                        .schemaLoader(loader -> loader.fetchRemoteResources(false)
+                                .allow(address ->
+                                        address.toString().matches("https?://json-schema\\.org/draft[-/][\\w/-]+"))));
     }
 
     /** {@code size} is that of the document's text, and limits the work. */

@@ -1,5 +1,6 @@
 package io.lograft.broker.schema.format.parser;
 
+import io.lograft.broker.schema.format.AbandonedWork;
 import io.lograft.broker.schema.format.DecodeException;
 import io.lograft.broker.schema.format.InvalidSchemaException;
 import io.lograft.broker.schema.format.ParsedSchema;
@@ -8,6 +9,7 @@ import io.lograft.broker.schema.format.PayloadSchema;
 import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.broker.schema.format.SchemaLimits;
 import io.lograft.broker.schema.format.SchemaSource;
+import io.lograft.broker.schema.format.SharedImports;
 import io.lograft.broker.schema.format.avro.AvroSchema;
 import io.lograft.broker.schema.format.json.JsonPayloads;
 import io.lograft.broker.schema.format.json.JsonSchema;
@@ -33,26 +35,36 @@ public final class SchemaParser {
     public static ParsedSchema ofNew(SchemaFormat format, String text, List<SchemaSource> references)
             throws InvalidSchemaException {
         SchemaLimits.check(format, text, references);
-        return parse(format, text, references, Origin.NEW);
+        return parse(format, text, references, Origin.NEW, SharedImports.NONE);
     }
 
     /** Parses a schema that is stored, imported or looked up. It may have invalid defaults and names. */
     public static ParsedSchema ofStored(SchemaFormat format, String text, List<SchemaSource> references)
             throws InvalidSchemaException {
-        return parse(format, text, references, Origin.STORED);
+        return ofStored(format, text, references, SharedImports.NONE);
     }
 
-    private static ParsedSchema parse(SchemaFormat format, String text, List<SchemaSource> references, Origin origin)
+    public static ParsedSchema ofStored(
+            SchemaFormat format, String text, List<SchemaSource> references, SharedImports shared)
             throws InvalidSchemaException {
+        return parse(format, text, references, Origin.STORED, shared);
+    }
+
+    private static ParsedSchema parse(
+            SchemaFormat format, String text, List<SchemaSource> references, Origin origin, SharedImports shared)
+            throws InvalidSchemaException {
+        AbandonedWork.check();
         if (text.isBlank()) {
             throw new InvalidSchemaException("it is empty");
         }
         try {
             return switch (format) {
-                case AVRO -> AvroSchema.parse(text, references, origin);
-                case PROTOBUF -> ProtobufSchema.parse(text, references, origin);
+                case AVRO -> AvroSchema.parse(text, references, origin, shared);
+                case PROTOBUF -> ProtobufSchema.parse(text, references, origin, shared);
                 case JSON -> JsonSchema.parse(text, references, origin);
             };
+        } catch (AbandonedWork stopped) {
+            throw stopped;
         } catch (RuntimeException invalid) {
             // The libraries report bad schemas with unchecked exceptions of many kinds.
             throw new InvalidSchemaException(DecodeException.detail(invalid));

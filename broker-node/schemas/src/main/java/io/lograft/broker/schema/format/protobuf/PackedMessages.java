@@ -27,7 +27,7 @@ final class PackedMessages {
     private static final int DEPTH_MAX = 100;
     private static final int STAND_INS_MAX = 100;
     private static final TypeRegistry GOOGLES = TypeRegistry.newBuilder()
-            .add(ProtoFiles.BUILT_IN.stream()
+            .add(ProtoBuiltIns.COMPILED.stream()
                     .flatMap(file -> file.getMessageTypes().stream())
                     .toList())
             .build();

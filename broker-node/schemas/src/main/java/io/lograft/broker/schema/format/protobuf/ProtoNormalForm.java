@@ -1,5 +1,6 @@
 package io.lograft.broker.schema.format.protobuf;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
@@ -13,6 +14,7 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.protobuf.TextFormat;
 import com.google.protobuf.UnknownFieldSet;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -28,7 +30,7 @@ import java.util.stream.IntStream;
  * @param unknownOptions options of the text that no import defines
  */
 record ProtoNormalForm(FileDescriptorProto descriptor, List<String> unknownOptions) {
-    static ProtoNormalForm of(FileDescriptor file) throws InvalidProtocolBufferException {
+    static ProtoNormalForm of(FileDescriptor file, ProtoOptions options) throws InvalidProtocolBufferException {
         FileDescriptorProto.Builder normal =
                 file.toProto().toBuilder().clearSourceCodeInfo().setUnknownFields(UnknownFieldSet.getDefaultInstance());
         if (normal.getSyntax().isEmpty() || normal.getSyntax().equals("proto2")) {
@@ -41,7 +43,8 @@ record ProtoNormalForm(FileDescriptorProto descriptor, List<String> unknownOptio
         file.getExtensions().forEach(field -> resolve(field, normal.getExtensionBuilder(field.getIndex())));
         file.getServices().forEach(service -> resolve(service, normal.getServiceBuilder(service.getIndex())));
         List<String> unknown = new ArrayList<>();
-        Message interpreted = new ProtoOptions(file).interpreted(normal.build(), unknown::add);
+        Message interpreted =
+                options.interpreted(normal.build(), normal.hasPackage() ? "." + normal.getPackage() : "", unknown::add);
         return new ProtoNormalForm((FileDescriptorProto) interpreted, List.copyOf(unknown));
     }
 
@@ -64,6 +67,11 @@ record ProtoNormalForm(FileDescriptorProto descriptor, List<String> unknownOptio
         }
         if (field.hasDefaultValue() && field.getDefaultValue() instanceof Number number) {
             normal.setDefaultValue(ProtoPrinter.number(field, number));
+        } else if (field.hasDefaultValue() && field.getDefaultValue() instanceof ByteString bytes) {
+            normal.setDefaultValue(TextFormat.escapeBytes(bytes));
+        }
+        if (!normal.getProto3Optional()) {
+            normal.clearProto3Optional();
         }
     }
 

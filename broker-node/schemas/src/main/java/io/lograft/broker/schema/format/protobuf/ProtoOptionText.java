@@ -1,68 +1,96 @@
 package io.lograft.broker.schema.format.protobuf;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.DescriptorProtos.UninterpretedOption;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
-import com.squareup.wire.schema.internal.parser.OptionElement;
-import java.util.List;
-import java.util.Map;
+import java.util.StringJoiner;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Rewrites the options that Wire has parsed in Protobuf's text format, which Protobuf's library can read. */
+/** Parses the options of .proto text. It leaves their values to Protobuf's library, whose text format they have. */
 final class ProtoOptionText {
     static final String UNINTERPRETED = "uninterpreted_option";
 
-    private ProtoOptionText() {}
+    private final ProtoTokens in;
 
-    /** Protobuf's own options are set at once. A custom one needs the imports, and waits for {@link ProtoOptions}. */
-    static void add(List<OptionElement> options, Supplier<Message.Builder> target) {
-        for (OptionElement option : options) {
-            Message.Builder builder = target.get();
-            if (option.isParenthesized() || !isSet(nested(option), builder)) {
-                UninterpretedOption.Builder waiting =
-                        UninterpretedOption.newBuilder().setAggregateValue(value(option.getKind(), option.getValue()));
-                waiting.addNameBuilder().setNamePart(option.getName()).setIsExtension(option.isParenthesized());
-                builder.addRepeatedField(
-                        builder.getDescriptorForType().findFieldByName(UNINTERPRETED), waiting.build());
-            }
-        }
+    ProtoOptionText(ProtoTokens in) {
+        this.in = in;
     }
 
-    /** Registries accept options that they do not know, so such an option is no error. */
-    private static boolean isSet(String option, Message.Builder builder) {
-        try {
-            TextFormat.merge(option, builder);
-            return true;
-        } catch (TextFormat.ParseException unknown) {
+    /** Reads {@code option a = 1;} if that comes next. */
+    boolean statement(Supplier<Message.Builder> target) {
+        if (!in.takes("option")) {
             return false;
         }
+        assignment(target.get());
+        in.expect(";");
+        return true;
     }
 
-    /** {@code a.b = 1} becomes {@code a { b: 1 }}. */
-    private static String nested(OptionElement option) {
-        String[] names = option.getName().split("\\.", -1);
-        return String.join(" { ", names) + ": " + value(option.getKind(), option.getValue())
-                + " }".repeat(names.length - 1);
+    /** Reads {@code [a = 1, b = 2]} if that comes next. */
+    void bracketed(Runnable each) {
+        if (in.takes("[")) {
+            do {
+                in.requireOfNew(!in.peek().equals("]"), "expected an option");
+                if (!in.peek().equals("]")) {
+                    each.run();
+                }
+            } while (in.takes(","));
+            in.expect("]");
+        }
     }
 
-    private static String value(OptionElement.Kind kind, Object value) {
-        return switch (value) {
-            case OptionElement inner -> "{ " + nested(inner) + " }";
-            case OptionElement.OptionPrimitive scalar -> value(scalar.getKind(), scalar.getValue());
-            case Map<?, ?> fields ->
-                fields.entrySet().stream()
-                        .map(field -> field.getKey() + ": " + value(OptionElement.Kind.STRING, field.getValue()))
-                        .collect(Collectors.joining(" ", "{ ", " }"));
-            case List<?> elements ->
-                elements.stream()
-                        .map(element -> value(OptionElement.Kind.STRING, element))
-                        .collect(Collectors.joining(", ", "[", "]"));
-            default ->
-                kind == OptionElement.Kind.STRING
-                        ? '"' + TextFormat.escapeBytes(ByteString.copyFromUtf8(value.toString())) + '"'
-                        : value.toString();
-        };
+    /** Protobuf's own options are set at once. A custom one needs the imports, and waits for {@link ProtoOptions}. */
+    void assignment(Message.Builder options) {
+        UninterpretedOption.Builder option = UninterpretedOption.newBuilder();
+        do {
+            boolean isCustom = in.takes("(");
+            option.addNameBuilder().setIsExtension(isCustom).setNamePart(isCustom ? in.name() : in.word());
+            if (isCustom) {
+                in.expect(")");
+            }
+        } while (in.takes("."));
+        if (!in.takes("=")) {
+            in.requireOfNew(false, "expected '='");
+        }
+        option.setAggregateValue(value());
+        try {
+            Message.Builder alone = options.getDefaultInstanceForType().newBuilderForType();
+            TextFormat.merge(asTextFormat(option.build()), alone);
+            options.mergeFrom(alone.buildPartial());
+        } catch (TextFormat.ParseException custom) {
+            options.addRepeatedField(options.getDescriptorForType().findFieldByName(UNINTERPRETED), option.build());
+        }
+    }
+
+    /** One scalar, or all up to the closing brace. There is a space between two tokens. */
+    String value() {
+        StringJoiner value = new StringJoiner(" ");
+        int depth = 0;
+        do {
+            String token = token();
+            switch (token) {
+                case "{", "[", "(" -> depth++;
+                case "}", "]", ")" -> depth--;
+                default -> {}
+            }
+            value.add(token);
+        } while (depth > 0);
+        return value.toString();
+    }
+
+    private String token() {
+        if (in.isAtString()) {
+            return '"' + TextFormat.escapeBytes(in.bytes()) + '"';
+        }
+        return in.isAtWord() ? in.name() : (in.takes("-") ? "-" : "") + in.take();
+    }
+
+    /** {@code (a).b = 1} becomes {@code [ a ] { b : 1 }}. */
+    static String asTextFormat(UninterpretedOption option) {
+        return option.getNameList().stream()
+                        .map(part -> part.getIsExtension() ? "[ " + part.getNamePart() + " ]" : part.getNamePart())
+                        .collect(Collectors.joining(" { "))
+                + " : " + option.getAggregateValue() + " }".repeat(Math.max(0, option.getNameCount() - 1));
     }
 }

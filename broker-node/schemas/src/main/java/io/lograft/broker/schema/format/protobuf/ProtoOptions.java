@@ -1,6 +1,7 @@
 package io.lograft.broker.schema.format.protobuf;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.UninterpretedOption;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -10,35 +11,42 @@ import com.google.protobuf.ExtensionRegistry;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
+import com.google.protobuf.TypeRegistry;
+import io.lograft.broker.schema.format.AbandonedWork;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The custom options that a file and its imports define. Text has them by name, and a descriptor as unknown fields. */
 final class ProtoOptions {
     private static final TextFormat.Printer PRINTER =
             TextFormat.printer().escapingNonAscii(false).emittingSingleLine(true);
 
+    private static final Pattern STRING_OR_EXTENSION =
+            Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"|\\[ ([\\w.]++) ](?= [:{<])");
+
     private final ExtensionRegistry registry = ExtensionRegistry.newInstance();
 
-    /** By the type of options that each extends, and by each name that may stand for it. */
-    private final Map<List<String>, FieldDescriptor> byName = new HashMap<>();
+    /** The full names of the extensions, by each ending of them. */
+    private final Map<String, String> byEnding = new HashMap<>();
 
-    ProtoOptions(FileDescriptor file) {
-        addAll(file, new HashSet<>());
-    }
+    private final TextFormat.Parser parser;
 
-    private void addAll(FileDescriptor file, Set<FileDescriptor> seen) {
-        if (seen.add(file)) {
+    ProtoOptions(Set<FileDescriptor> files) {
+        TypeRegistry.Builder types = TypeRegistry.newBuilder();
+        for (FileDescriptor file : files) {
+            types.add(file.getMessageTypes());
             file.getExtensions().forEach(this::add);
             ProtoFiles.messages(file).forEach(type -> type.getExtensions().forEach(this::add));
-            file.getDependencies().forEach(imported -> addAll(imported, seen));
         }
+        parser = TextFormat.Parser.newBuilder().setTypeRegistry(types.build()).build();
     }
 
     private void add(FieldDescriptor extension) {
@@ -47,25 +55,28 @@ final class ProtoOptions {
         } else {
             registry.add(extension);
         }
-        String extended = extension.getContainingType().getFullName();
+
         String name = "." + extension.getFullName();
-        byName.put(List.of(extended, name), extension);
+        byEnding.put(name, extension.getFullName());
         for (int dot = 0; dot >= 0; dot = name.indexOf('.', dot + 1)) {
-            byName.putIfAbsent(List.of(extended, name.substring(dot + 1)), extension);
+            byEnding.putIfAbsent(name.substring(dot + 1), extension.getFullName());
         }
     }
 
     /**
      * Encodes the options of this part of a descriptor, and of all parts within it, in one way.
      *
+     * @param scope the package and the messages around the part, each after a dot
      * @param unknown gets the options that no import defines, which a descriptor cannot have
      */
-    Message interpreted(Message part, Consumer<String> unknown) throws InvalidProtocolBufferException {
+    Message interpreted(Message part, String scope, Consumer<String> unknown) throws InvalidProtocolBufferException {
+        AbandonedWork.check();
+        String within = part instanceof DescriptorProto message ? scope + "." + message.getName() : scope;
         Message.Builder result = part.toBuilder();
         for (Map.Entry<FieldDescriptor, Object> field : part.getAllFields().entrySet()) {
             if (field.getValue() instanceof Message options
                     && field.getKey().getName().equals("options")) {
-                ByteString encoded = encoded(options, unknown);
+                ByteString encoded = encoded(options, scope, unknown);
                 result.clearField(field.getKey());
                 if (!encoded.isEmpty()) {
                     result.setField(field.getKey(), options.getParserForType().parsePartialFrom(encoded));
@@ -73,7 +84,7 @@ final class ProtoOptions {
             } else if (field.getValue() instanceof List<?> elements) {
                 for (int index = 0; index < elements.size(); index++) {
                     if (elements.get(index) instanceof Message inner) {
-                        result.setRepeatedField(field.getKey(), index, interpreted(inner, unknown));
+                        result.setRepeatedField(field.getKey(), index, interpreted(inner, within, unknown));
                     }
                 }
             }
@@ -81,25 +92,57 @@ final class ProtoOptions {
         return result.buildPartial();
     }
 
-    private ByteString encoded(Message options, Consumer<String> unknown) throws InvalidProtocolBufferException {
+    private ByteString encoded(Message options, String scope, Consumer<String> unknown)
+            throws InvalidProtocolBufferException {
         Descriptor type = options.getDescriptorForType();
         FieldDescriptor waiting = type.findFieldByName(ProtoOptionText.UNINTERPRETED);
         Message.Builder result = withCustom(options).clearField(waiting);
         for (Object element : (List<?>) options.getField(waiting)) {
-            UninterpretedOption option = (UninterpretedOption) element;
-            String name = option.getNameCount() == 0 ? "" : option.getName(0).getNamePart();
-            FieldDescriptor extension = byName.get(List.of(type.getFullName(), name));
-            if (extension == null || !isSet(extension, option.getAggregateValue(), result)) {
-                unknown.accept(name + "=" + option.getAggregateValue());
+            String option = ProtoOptionText.asTextFormat((UninterpretedOption) element);
+            if (!isSet(withFullNames(option, scope), result)) {
+                unknown.accept(option);
             }
         }
-        return result.buildPartial().toByteString();
+        return withSortedMaps(withCustom(result.buildPartial()).buildPartial()).toByteString();
     }
 
-    private boolean isSet(FieldDescriptor extension, String value, Message.Builder options) {
+    private String withFullNames(String option, String scope) {
+        return STRING_OR_EXTENSION
+                .matcher(option)
+                .replaceAll(found -> found.group(1) == null ? "$0" : "[" + fullName(found.group(1), scope) + "]");
+    }
+
+    /** The innermost scope that has the name counts. Other registries also take a name that lacks its package. */
+    private String fullName(String name, String scope) {
+        for (int end = scope.length(); end >= 0; end = scope.lastIndexOf('.', end - 1)) {
+            String found = byEnding.get(scope.substring(0, end) + "." + name);
+            if (found != null) {
+                return found;
+            }
+        }
+        return byEnding.getOrDefault(name, name);
+    }
+
+    /** The order of a map's entries means nothing, and the library changes it when it prints them. */
+    private static Message withSortedMaps(Message value) {
+        Message.Builder sorted = value.toBuilder();
+        value.getAllFields().forEach((field, member) -> {
+            if (member instanceof Message inner) {
+                sorted.setField(field, withSortedMaps(inner));
+            } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
+                Stream<Message> all = ((List<?>) member).stream().map(element -> withSortedMaps((Message) element));
+                sorted.setField(
+                        field,
+                        (field.isMapField() ? all.sorted(Comparator.comparing(PRINTER::printToString)) : all).toList());
+            }
+        });
+        return sorted.buildPartial();
+    }
+
+    private boolean isSet(String option, Message.Builder options) {
         try {
             Message.Builder alone = DynamicMessage.newBuilder(options.getDescriptorForType());
-            TextFormat.merge("[" + extension.getFullName() + "]: " + value, registry, alone);
+            parser.merge(option, registry, alone);
             options.mergeFrom(alone.buildPartial());
             return true;
         } catch (TextFormat.ParseException misfit) {
@@ -111,7 +154,7 @@ final class ProtoOptions {
     List<String> printed(Message options) throws IOException {
         List<String> printed = new ArrayList<>();
         for (Map.Entry<FieldDescriptor, Object> option :
-                withCustom(options).getAllFields().entrySet()) {
+                withCustom(options).buildPartial().getAllFields().entrySet()) {
             FieldDescriptor field = option.getKey();
             String name = field.isExtension() ? "(" + field.getFullName() + ")" : field.getName();
             for (Object value : option.getValue() instanceof List<?> all ? all : List.of(option.getValue())) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.MethodDescriptorProto;
+import com.google.protobuf.DescriptorProtos.SymbolVisibility;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
@@ -21,11 +22,12 @@ import java.util.Deque;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Prints a descriptor as .proto text that compiles to the same descriptor. */
 final class ProtoPrinter {
@@ -34,23 +36,21 @@ final class ProtoPrinter {
     private final StringBuilder out = new StringBuilder();
     private int depth;
 
-    private ProtoPrinter(FileDescriptor file) {
+    private ProtoPrinter(FileDescriptor file, ProtoOptions options) {
         this.source = file.toProto();
-        this.options = new ProtoOptions(file);
+        this.options = options;
     }
 
-    static String print(FileDescriptor file) throws IOException {
-        ProtoPrinter printer = new ProtoPrinter(file);
+    static String print(FileDescriptor file, ProtoOptions options) throws IOException {
+        ProtoPrinter printer = new ProtoPrinter(file, options);
         printer.header();
-        for (Descriptor type : file.getMessageTypes()) {
-            printer.out.append('\n');
-            printer.message("message " + type.getName(), type);
-        }
+        Deque<Descriptor> types = printer.declared(file.getMessageTypes(), file.getExtensions().stream());
+        printer.typesBefore(printer.firstImplied(file.getExtensions()), types);
         for (EnumDescriptor type : file.getEnumTypes()) {
             printer.out.append('\n');
             printer.enumType(type);
         }
-        printer.extensions(file.getExtensions());
+        printer.extensions(file.getExtensions(), types);
         for (ServiceDescriptor service : file.getServices()) {
             printer.out.append('\n');
             printer.service(service);
@@ -69,6 +69,7 @@ final class ProtoPrinter {
         for (int index = 0; index < source.getDependencyCount(); index++) {
             line(importOf(source, index));
         }
+        source.getOptionDependencyList().forEach(name -> line("import option " + quoted(name) + ";"));
         optionLines(source.getOptions());
     }
 
@@ -82,30 +83,33 @@ final class ProtoPrinter {
     private void message(String title, Descriptor type) throws IOException {
         open(title);
         optionLines(type.toProto().getOptions());
-        // Maps and groups declare nested types too. The others are printed between them, so that all keep their index.
-        Set<Descriptor> implied = type.getFields().stream()
-                .flatMap(field -> impliedType(field).stream())
-                .collect(Collectors.toSet());
-        Deque<Descriptor> nested = new ArrayDeque<>(type.getNestedTypes());
-        nested.removeAll(implied);
+        Deque<Descriptor> nested = declared(
+                type.getNestedTypes(), Stream.concat(type.getFields().stream(), type.getExtensions().stream()));
         for (FieldDescriptor field : type.getFields()) {
             OneofDescriptor oneOf = field.getRealContainingOneof();
             if (oneOf == null) {
-                nestedBefore(impliedType(field).map(Descriptor::getIndex).orElse(0), nested);
+                typesBefore(impliedType(field).map(Descriptor::getIndex).orElse(0), nested);
                 field(field);
             } else if (oneOf.getField(0).equals(field)) {
+                int firstGroup = firstImplied(oneOf.getFields());
+                typesBefore(firstGroup == Integer.MAX_VALUE ? 0 : firstGroup, nested);
                 oneOf(oneOf);
             }
         }
-        nestedBefore(Integer.MAX_VALUE, nested);
+        typesBefore(firstImplied(type.getExtensions()), nested);
         for (EnumDescriptor symbols : type.getEnumTypes()) {
             enumType(symbols);
         }
         DescriptorProto proto = type.toProto();
-        proto.getExtensionRangeList().forEach(range -> range("extensions", range.getStart(), range.getEnd() - 1));
-        proto.getReservedRangeList().forEach(range -> range("reserved", range.getStart(), range.getEnd() - 1));
+        int max = proto.getOptions().getMessageSetWireFormat() ? Integer.MAX_VALUE - 1 : ProtoText.FIELD_NUMBER_MAX;
+        for (DescriptorProto.ExtensionRange range : proto.getExtensionRangeList()) {
+            line("extensions " + range(range.getStart(), range.getEnd() - 1, max)
+                    + bracketed(options.printed(range.getOptions())) + ";");
+        }
+        proto.getReservedRangeList()
+                .forEach(range -> line("reserved " + range(range.getStart(), range.getEnd() - 1, max) + ";"));
         proto.getReservedNameList().forEach(this::reservedName);
-        extensions(type.getExtensions());
+        extensions(type.getExtensions(), nested);
         close();
     }
 
@@ -113,10 +117,34 @@ final class ProtoPrinter {
         return field.isMapField() || isGroup(field) ? Optional.of(field.getMessageType()) : Optional.empty();
     }
 
-    private void nestedBefore(int index, Deque<Descriptor> nested) throws IOException {
+    /** Maps and groups declare types too. The others are printed between them, so that all keep their index. */
+    private Deque<Descriptor> declared(List<Descriptor> types, Stream<FieldDescriptor> fields) {
+        Deque<Descriptor> declared = new ArrayDeque<>(types);
+        declared.removeAll(fields.flatMap(field -> impliedType(field).stream()).collect(Collectors.toSet()));
+        return declared;
+    }
+
+    private int firstImplied(List<FieldDescriptor> fields) {
+        return fields.stream()
+                .flatMap(field -> impliedType(field).stream())
+                .mapToInt(Descriptor::getIndex)
+                .min()
+                .orElse(Integer.MAX_VALUE);
+    }
+
+    private static String visibility(SymbolVisibility visibility) {
+        return switch (visibility) {
+            case VISIBILITY_EXPORT -> "export ";
+            case VISIBILITY_LOCAL -> "local ";
+            case VISIBILITY_UNSET -> "";
+        };
+    }
+
+    private void typesBefore(int index, Deque<Descriptor> nested) throws IOException {
         while (!nested.isEmpty() && nested.getFirst().getIndex() < index) {
             Descriptor type = nested.removeFirst();
-            message("message " + type.getName(), type);
+            out.append(depth == 0 ? "\n" : "");
+            message(visibility(type.toProto().getVisibility()) + "message " + type.getName(), type);
         }
     }
 
@@ -131,11 +159,7 @@ final class ProtoPrinter {
 
     private void field(FieldDescriptor field) throws IOException {
         String label = hasLabel(field) ? label(field) + " " : "";
-        if (isGroup(field)) {
-            Descriptor group = field.getMessageType();
-            message(label + "group " + group.getName() + " = " + field.getNumber(), group);
-            return;
-        }
+
         List<String> settings = new ArrayList<>();
         if (field.hasDefaultValue()) {
             String initial = field.toProto().getDefaultValue();
@@ -146,18 +170,25 @@ final class ProtoPrinter {
                         default -> initial;
                     });
         }
-        if (!field.getJsonName().equals(defaultJsonName(field.getName()))) {
+        if (!field.getJsonName().equals(camelCase(field.getName()))) {
             settings.add("json_name = " + quoted(field.getJsonName()));
         }
         settings.addAll(options.printed(field.toProto().getOptions()));
-        line(label + typeName(field, ".") + " " + field.getName() + " = " + field.getNumber() + bracketed(settings)
-                + ";");
+        String numbered = " = " + field.getNumber() + bracketed(settings);
+        if (isGroup(field)) {
+            message(label + "group " + field.getMessageType().getName() + numbered, field.getMessageType());
+        } else {
+            line(label + typeName(field, ".") + " " + field.getName() + numbered + ";");
+        }
     }
 
     private boolean isGroup(FieldDescriptor field) {
         return isProto2()
                 && field.getType() == FieldDescriptor.Type.GROUP
-                && field.getContainingType().equals(field.getMessageType().getContainingType());
+                && field.getFile().equals(field.getMessageType().getFile())
+                && Objects.equals(
+                        field.isExtension() ? field.getExtensionScope() : field.getContainingType(),
+                        field.getMessageType().getContainingType());
     }
 
     /** Whether the text of the field begins with optional, required or repeated. */
@@ -195,39 +226,43 @@ final class ProtoPrinter {
         };
     }
 
-    private static String defaultJsonName(String name) {
+    /** The default JSON name of a field. */
+    static String camelCase(String name) {
         return Pattern.compile("_+(.?)")
                 .matcher(name)
                 .replaceAll(word -> Matcher.quoteReplacement(word.group(1).toUpperCase(Locale.ROOT)));
     }
 
     private void enumType(EnumDescriptor type) throws IOException {
-        open("enum " + type.getName());
+        open(visibility(type.toProto().getVisibility()) + "enum " + type.getName());
         optionLines(type.toProto().getOptions());
         for (EnumValueDescriptor value : type.getValues()) {
             line(value.getName() + " = " + value.getNumber()
                     + bracketed(options.printed(value.toProto().getOptions())) + ";");
         }
-        type.toProto().getReservedRangeList().forEach(range -> range("reserved", range.getStart(), range.getEnd()));
+        type.toProto()
+                .getReservedRangeList()
+                .forEach(range -> line("reserved " + range(range.getStart(), range.getEnd(), Integer.MAX_VALUE) + ";"));
         type.toProto().getReservedNameList().forEach(this::reservedName);
         close();
     }
 
-    private void range(String keyword, int first, int last) {
-        String end = last >= ProtoText.FIELD_NUMBER_MAX ? "max" : Integer.toString(last);
-        line(keyword + " " + first + (first == last ? "" : " to " + end) + ";");
+    private static String range(int first, int last, int max) {
+        return first + (first == last ? "" : " to " + (last == max ? "max" : last));
     }
 
     private void reservedName(String name) {
         line("reserved " + (source.hasEdition() ? name : quoted(name)) + ";");
     }
 
-    private void extensions(List<FieldDescriptor> extensions) throws IOException {
+    private void extensions(List<FieldDescriptor> extensions, Deque<Descriptor> types) throws IOException {
         for (FieldDescriptor field : extensions) {
+            typesBefore(impliedType(field).map(Descriptor::getIndex).orElse(0), types);
             open("extend ." + field.getContainingType().getFullName());
             field(field);
             close();
         }
+        typesBefore(Integer.MAX_VALUE, types);
     }
 
     private void service(ServiceDescriptor service) throws IOException {
@@ -252,10 +287,14 @@ final class ProtoPrinter {
     }
 
     private static String quoted(String text) {
-        return '"' + TextFormat.escapeDoubleQuotesAndBackslashes(text).replace("\n", "\\n") + '"';
+        return '"'
+                + TextFormat.escapeDoubleQuotesAndBackslashes(text)
+                        .replace("\n", "\\n")
+                        .replace("\0", "\\x00")
+                + '"';
     }
 
-    /** Wire reads no octal escapes. */
+    /** The parser of Confluent's clients for Java reads no octal escapes. */
     private static String hexadecimal(ByteString bytes) {
         return '"' + HexFormat.of().withPrefix("\\x").formatHex(bytes.toByteArray()) + '"';
     }
@@ -264,7 +303,7 @@ final class ProtoPrinter {
         return isProto2(source);
     }
 
-    private static boolean isProto2(FileDescriptorProto file) {
+    static boolean isProto2(FileDescriptorProto file) {
         return !file.getSyntax().equals("proto3") && !file.hasEdition();
     }
 

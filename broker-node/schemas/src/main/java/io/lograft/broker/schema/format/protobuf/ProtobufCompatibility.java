@@ -9,7 +9,7 @@ import io.lograft.broker.schema.format.Comparison;
 import io.lograft.broker.schema.format.Findings;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.stream.Collectors;
 
 /** Which changes of a Protobuf schema keep its records readable. Messages are matched by name, and fields by number. */
@@ -68,7 +68,7 @@ final class ProtobufCompatibility {
                 .collect(Collectors.toMap(OneofDescriptor::getName, oneOf -> oneOf, (first, second) -> first));
         for (OneofDescriptor oneOf : reader.getRealOneofs()) {
             OneofDescriptor written = earlier.get(oneOf.getName());
-            found = found.and(movedInto(oneOf, writer, written != null));
+            found = found.and(movedInto(oneOf, writer, written));
             if (written != null) {
                 found = found.and(lostFrom(oneOf, written));
             }
@@ -87,6 +87,9 @@ final class ProtobufCompatibility {
             return Findings.refusal(
                     "is " + comparison.contrast(ProtoPrinter.typeName(reader, ""), ProtoPrinter.typeName(writer, "")),
                     NEW_FIELD);
+        }
+        if (reader.isRequired() && !writer.isRequired()) {
+            return Findings.refusal("is " + comparison.contrast("required", ProtoPrinter.label(writer)), NEW_FIELD);
         }
         return switch (reader.getJavaType()) {
             case MESSAGE -> pairs.compare(reader.getMessageType(), writer.getMessageType());
@@ -124,14 +127,21 @@ final class ProtobufCompatibility {
                 : Findings.warning(problem + ", so values may be lost");
     }
 
-    /** A record may have several of the moved fields set, and a oneof keeps only one. */
-    private Findings movedInto(OneofDescriptor oneOf, Descriptor writer, boolean isInBoth) {
-        List<String> moved = oneOf.getFields().stream()
-                .filter(field -> writer.findFieldByNumber(field.getNumber()) != null
-                        && writer.findFieldByNumber(field.getNumber()).getRealContainingOneof() == null)
+    /** A record may have several of the moved fields set, and a oneof keeps only one. The writer's namesake may be null. */
+    private Findings movedInto(OneofDescriptor oneOf, Descriptor writer, OneofDescriptor namesake) {
+        List<FieldDescriptor> written = oneOf.getFields().stream()
+                .map(field -> writer.findFieldByNumber(field.getNumber()))
+                .filter(Objects::nonNull)
+                .toList();
+        long placeCount = written.stream()
+                .map(field -> Objects.<Object>requireNonNullElse(field.getRealContainingOneof(), field))
+                .distinct()
+                .count();
+        List<String> moved = written.stream()
+                .filter(field -> namesake == null || !namesake.equals(field.getRealContainingOneof()))
                 .map(FieldDescriptor::getName)
                 .toList();
-        return moved.size() > (isInBoth ? 0 : 1)
+        return (placeCount > 1 || (namesake != null && !moved.isEmpty()))
                 ? Findings.refusal(
                                 "is a oneof with " + moved + " in " + comparison.reader()
                                         + ", which are outside of it in " + comparison.writer(),
@@ -141,10 +151,9 @@ final class ProtobufCompatibility {
     }
 
     private Findings lostFrom(OneofDescriptor reader, OneofDescriptor writer) {
-        Set<Integer> kept =
-                reader.getFields().stream().map(FieldDescriptor::getNumber).collect(Collectors.toSet());
+
         return writer.getFields().stream()
-                .filter(field -> !kept.contains(field.getNumber()))
+                .filter(field -> reader.getContainingType().findFieldByNumber(field.getNumber()) == null)
                 .map(field -> Findings.refusal(
                                 "is in the oneof " + writer.getName() + " in " + comparison.writer() + ", but not in "
                                         + comparison.reader(),

@@ -26,14 +26,22 @@ import java.util.stream.Stream;
  * The message in a record: its type, which the record names by a path of indexes, and its bytes.
  *
  * <p>Serializers disagree about the path. Python's counts the entry types of maps, JavaScript's does not, and KafkaJS
- * writes none. So a record is read in each of these ways, until its bytes fit.
+ * writes none. So a record is read in each of these ways, until its bytes fit. Validation demands a path, because
+ * all other deserializers fail without one.
  */
 record ProtobufMessage(Descriptor type, ByteBuffer bytes) {
     private static final int PATH_MAX = 100;
+    private static final String NO_PATH = "it lacks the message index after the schema's id, which deserializers need";
 
     /** Throws the failure of the likeliest reading if none fits. */
     static ProtobufMessage fitting(FileDescriptor file, SchemaEnvelope envelope, ProtobufWire.Purpose purpose)
             throws IOException {
+        boolean isPrefix = envelope.afterIdInHeader() == null;
+        if (purpose == ProtobufWire.Purpose.VALIDATION
+                && isPrefix
+                && !envelope.payload().hasRemaining()) {
+            throw new DecodeException(NO_PATH);
+        }
         IOException likeliest = null;
         List<ProtobufMessage> readings = new ArrayList<>();
         try {
@@ -41,16 +49,22 @@ record ProtobufMessage(Descriptor type, ByteBuffer bytes) {
         } catch (IOException noPath) {
             likeliest = noPath;
         }
-        if (envelope.afterIdInHeader() == null && !file.getMessageTypes().isEmpty()) {
+        int withPathCount = readings.size();
+        if (isPrefix && !file.getMessageTypes().isEmpty()) {
             readings.add(new ProtobufMessage(file.getMessageTypes().getFirst(), envelope.payload()));
         }
-        for (ProtobufMessage reading : readings) {
+        for (int index = 0; index < readings.size(); index++) {
+            ProtobufMessage reading = readings.get(index);
             try {
                 ProtobufWire.check(reading.type, reading.bytes, purpose);
-                return reading;
             } catch (IOException misfit) {
                 likeliest = likeliest == null ? misfit : likeliest;
+                continue;
             }
+            if (purpose == ProtobufWire.Purpose.VALIDATION && index == withPathCount) {
+                throw new DecodeException(NO_PATH);
+            }
+            return reading;
         }
         throw likeliest;
     }
@@ -63,8 +77,7 @@ record ProtobufMessage(Descriptor type, ByteBuffer bytes) {
         } catch (IOException noPath) {
             readings = List.of();
         }
-        return (readings.size() == 1 ? readings.getFirst() : fitting(file, envelope, ProtobufWire.Purpose.VALIDATION))
-                .type;
+        return (readings.size() == 1 ? readings.getFirst() : fitting(file, envelope, ProtobufWire.Purpose.NAMING)).type;
     }
 
     /** The path is a count and indexes. A count of zero stands for the first message. */

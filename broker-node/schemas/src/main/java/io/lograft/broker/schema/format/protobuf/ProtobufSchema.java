@@ -1,8 +1,6 @@
 package io.lograft.broker.schema.format.protobuf;
 
 import com.google.protobuf.Descriptors.Descriptor;
-import com.google.protobuf.Descriptors.EnumDescriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
@@ -18,6 +16,7 @@ import io.lograft.broker.schema.format.PayloadSchema;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.broker.schema.format.SchemaSource;
+import io.lograft.broker.schema.format.SharedImports;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Base64;
@@ -25,59 +24,68 @@ import java.util.List;
 
 /** A Protobuf schema. Its JSON is Protobuf's standard JSON, with the field names of the schema and default values. */
 public final class ProtobufSchema extends ParsedSchema implements PayloadSchema {
+    private static final String FILE_NAME = "default";
+
     private final FileDescriptor file;
-    private final JsonFormat.TypeRegistry types;
+
     private final String text;
     private final String serialized;
     private final String meaning;
 
-    private ProtobufSchema(String source, FileDescriptor file) throws IOException {
-        ProtoNormalForm normal = ProtoNormalForm.of(file);
-        boolean isDescriptor = ProtoFiles.isDescriptor(source);
+    /** Made at its first use. It lists all imported types, and validation does not need it. */
+    private volatile JsonFormat.TypeRegistry types;
+
+    private ProtobufSchema(String source, FileDescriptor file, ProtoFiles imports) throws IOException {
+        ProtoOptions options = imports.optionsOf(file);
+        ProtoNormalForm normal = ProtoNormalForm.of(file, options);
         this.file = file;
-        this.types =
-                JsonFormat.TypeRegistry.newBuilder().add(file.getMessageTypes()).build();
-        this.text = isDescriptor ? ProtoPrinter.print(file) : source;
-        this.serialized = isDescriptor
-                ? source
-                : Base64.getEncoder().encodeToString(normal.descriptor().toByteArray());
         this.meaning = digest(normal.meaning());
+        if (ProtoFiles.isDescriptor(source)) {
+            String printed = ProtoPrinter.print(file, options);
+            this.text = means(printed, normal, imports) ? printed : source;
+            this.serialized = source;
+        } else {
+            this.text = ProtoText.withLineFeeds(source);
+            this.serialized =
+                    Base64.getEncoder().encodeToString(normal.descriptor().toByteArray());
+        }
     }
 
-    public static ProtobufSchema parse(String source, List<SchemaSource> references, Origin origin)
+    public static ProtobufSchema parse(
+            String source, List<SchemaSource> references, Origin origin, SharedImports shared)
             throws InvalidSchemaException {
+        ProtoFiles imports = new ProtoFiles(ProtoBuiltIns.BY_NAME);
+        for (SchemaSource reference : references) {
+            imports.add(reference, shared);
+        }
+        FileDescriptor file = imports.link(new SchemaSource(FILE_NAME, source), origin);
+        if (origin == Origin.NEW) {
+            ProtoRules.check(file);
+        }
         try {
-            FileDescriptor file = ProtoFiles.link(source, references, origin);
-            if (origin == Origin.NEW) {
-                for (Descriptor type : ProtoFiles.messages(file).toList()) {
-                    requireUnreserved(type);
-                    requireZeroFirst(type.getEnumTypes());
-                }
-                requireZeroFirst(file.getEnumTypes());
-            }
-            return new ProtobufSchema(source, file);
+            return new ProtobufSchema(source, file, imports);
         } catch (IOException invalid) {
             throw new InvalidSchemaException(DecodeException.detail(invalid));
         }
     }
 
-    /** Protobuf's library leaves this rule and the next to protoc. */
-    private static void requireUnreserved(Descriptor type) throws InvalidSchemaException {
-        for (FieldDescriptor field : type.getFields()) {
-            if (type.isReservedNumber(field.getNumber()) || type.isReservedName(field.getName())) {
-                throw new InvalidSchemaException(
-                        "field '" + field.getFullName() + "' has a reserved number or name; choose another");
-            }
+    /** Text cannot say all that a descriptor can, such as an option that no import defines. The descriptor is then kept. */
+    private static boolean means(String printed, ProtoNormalForm normal, ProtoFiles imports) throws IOException {
+        try {
+            FileDescriptor again = imports.link(new SchemaSource(FILE_NAME, printed), Origin.STORED);
+            return ProtoNormalForm.of(again, imports.optionsOf(again)).meaning().equals(normal.meaning());
+        } catch (InvalidSchemaException unprintable) {
+            return false;
         }
     }
 
-    private static void requireZeroFirst(List<EnumDescriptor> enums) throws InvalidSchemaException {
-        for (EnumDescriptor type : enums) {
-            if (!type.isClosed() && type.getValues().getFirst().getNumber() != 0) {
-                throw new InvalidSchemaException(
-                        "enum " + type.getFullName() + " does not begin with 0; add a first value with that number");
-            }
+    private JsonFormat.TypeRegistry types() {
+        if (types == null) {
+            types = JsonFormat.TypeRegistry.newBuilder()
+                    .add(file.getMessageTypes())
+                    .build();
         }
+        return types;
     }
 
     @Override
@@ -124,7 +132,7 @@ public final class ProtobufSchema extends ParsedSchema implements PayloadSchema 
                 .parsed();
         LimitedText json = new LimitedText(jsonCharsMax);
         try {
-            PackedMessages packed = new PackedMessages(file, types);
+            PackedMessages packed = new PackedMessages(file, types());
             Message printable = packed.printable(message);
             JsonFormat.printer()
                     .usingTypeRegistry(packed.types())
@@ -148,7 +156,7 @@ public final class ProtobufSchema extends ParsedSchema implements PayloadSchema 
                 .orElseThrow(() -> new DecodeException("the schema has no message type '" + wanted + "'"));
         Message.Builder message = DynamicMessage.newBuilder(type);
         JsonFormat.parser()
-                .usingTypeRegistry(types)
+                .usingTypeRegistry(types())
                 .merge(JsonText.parseRecord(json).toString(), message);
         ByteBuffer bytes = ByteBuffer.wrap(message.buildPartial().toByteArray());
         ProtobufWire.check(type, bytes, ProtobufWire.Purpose.VALIDATION);

@@ -14,10 +14,12 @@ import java.util.BitSet;
 final class ProtobufWire {
     private static final int DEPTH_MAX = 100;
 
-    /** The two readers differ in what they can overlook. */
+    /** The readers differ in what they can overlook. */
     enum Purpose {
         /** Required fields must be there. Extensions pass. */
         VALIDATION,
+        /** Only tells which of the schema's messages a record is. */
+        NAMING,
 
         /** JSON would leave extensions out without a word, so they fail. */
         DECODING

@@ -12,10 +12,13 @@ import io.lograft.broker.schema.format.ParsedSchema;
 import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.broker.schema.format.SchemaLimits;
 import io.lograft.broker.schema.format.SchemaSource;
+import io.lograft.broker.schema.format.Schemas;
 import io.lograft.broker.schema.format.Verdict;
 import io.lograft.broker.schema.format.parser.SchemaParser;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.avro.Schema;
 import org.apache.avro.SchemaCompatibility;
 import org.junit.jupiter.api.Test;
@@ -149,6 +152,13 @@ public final class AvroSchemaTest {
         assertThat(backward(list, record("{'name':'next','type':['null','Order']}")))
                 .isEqualTo(Verdict.COMPATIBLE);
 
+        SchemaSource imported = new SchemaSource("shop.Order", list.text());
+        Schemas.parsed(SchemaFormat.AVRO, "['shop.Order']", imported).check(envelope("000200"));
+        Schemas.parsed(
+                        SchemaFormat.AVRO,
+                        "{'type':'record','name':'R','fields':[{'name':'a','type':['R','shop.Order']}]}",
+                        imported)
+                .check(envelope("00020200"));
         assertThatThrownBy(() -> parsed("{'type':'array','items':".repeat(10_000) + "'int'" + "}".repeat(10_000)))
                 .hasMessageContaining("more than 100 levels");
         assertThatThrownBy(() -> parsed(" ".repeat(SchemaLimits.BYTES_MAX) + "'int'"))
@@ -172,6 +182,8 @@ public final class AvroSchemaTest {
         ParsedSchema schema = record("{'name':'n','type':'int'},{'name':'all','type':{'type':'array','items':'null'}}");
 
         schema.check(envelope("020200"));
+        assertThatThrownBy(() -> parsed("'long'").check(envelope("81".repeat(10))))
+                .hasMessageContaining("malformed");
         assertThatThrownBy(() -> schema.check(envelope("02020000"))).hasMessageContaining("1 bytes are left");
         assertThatThrownBy(() -> schema.check(envelope("808080801000")))
                 .hasMessageContaining("for an int, in field 'n'");
@@ -184,5 +196,22 @@ public final class AvroSchemaTest {
 
     private static ParsedSchema parsed(String text) throws InvalidSchemaException {
         return SchemaParser.ofNew(SchemaFormat.AVRO, json(text), List.of());
+    }
+
+    @Test
+    void aUnionOfThousandsGainsABranch() throws Exception {
+        String all = IntStream.range(0, 2_000)
+                .mapToObj("{'type':'record','name':'E%d','fields':[]}"::formatted)
+                .collect(Collectors.joining(","));
+        assertThat(backward(parsed("['null'," + all + "]"), parsed("[" + all + "]")))
+                .isEqualTo(Verdict.COMPATIBLE);
+    }
+
+    @Test
+    void saysWhereATextIsInvalid() throws Exception {
+        assertThatThrownBy(() -> parsed("/* a\n b */ {'type':'int',\n}")).hasMessageContaining("line 3");
+        String early = json("[{'type':'array','items':'F'},{'type':'fixed','name':'F','size':1}]");
+        assertThatThrownBy(() -> parsed(early)).hasMessageContaining("F is undefined");
+        SchemaParser.ofStored(SchemaFormat.AVRO, early, List.of()).check(envelope("0002ff00"));
     }
 }

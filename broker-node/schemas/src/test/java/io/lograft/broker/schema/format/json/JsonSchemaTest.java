@@ -32,6 +32,8 @@ final class JsonSchemaTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             {'type':'integer'} | {'type':'number'} |
+            {'allOf':[{'required':['a']},{'required':['b']}]} | {'anyOf':[{'required':['a','b']},{'type':'null'}]} |
+            {'exclusiveMinimum':1} | {'minimum':1} |
             {'type':'string'} | {'type':['null','string']} |
             {'type':'string','maxLength':3} | {'oneOf':[{'type':'null'},{'type':'string','maxLength':4}]} |
             {'type':'number','multipleOf':0.5} | {'type':'number','multipleOf':0.25} |
@@ -43,7 +45,7 @@ final class JsonSchemaTest {
             {'properties':{'a':{}}} | {'properties':{'a':{'default':1}},'required':['a']} |
             {'patternProperties':{'^s_':{'type':'string'}}} | {'properties':{'s_a':{'type':'string'}}} |
             {'type':'number'} | {'type':'integer'} | is integer in the new schema, but number in version 3
-            {'type':['null','string']} | {'type':'string'} | has a branch of type null in version 3
+            {'type':['null','string']} | {'type':'string'} | is string in the new schema, but null in version 3
             {'type':'string'} | {'type':'string','maxLength':3} | has maxLength 3 in the new schema, but none
             {'minimum':1} | {'minimum':2} | has minimum 2
             {'multipleOf':2} | {'multipleOf':4} | has multipleOf 4
@@ -52,7 +54,7 @@ final class JsonSchemaTest {
             {'items':{'type':'number'}} | {'items':{'type':'string'}} | '[]' is string
             {'items':[{}]} | {'items':[{},{'type':'string'}]} | '[1]' is string
             {'enum':['a','b']} | {'enum':['a']} | has the values ["b"] in version 3
-            {'allOf':[{'minLength':1}]} | {'allOf':[{'minLength':1},{'maxLength':3}]} | a branch of allOf
+            {'allOf':[{'minLength':1}]} | {'allOf':[{'minLength':1},{'maxLength':3}]} | has maxLength 3
             {'not':{'type':'integer'}} | {'not':{'type':'number'}} | has not
             {'type':'object'} | {'type':'object','dependencies':{'a':['b']}} | 'a' has dependencies
             {'properties':{'a':{}}} | {'properties':{'a':{}},'required':['a']} | 'a' is required in the new schema
@@ -119,6 +121,7 @@ final class JsonSchemaTest {
             {'properties':{'a':{'minimum':'1'}}} | in field 'properties.a.minimum'
             {'pattern':'('}                      | its pattern '(' is invalid
             {'$ref':'#/definitions/a'}           | leads nowhere
+            {'type':'record'}                    | give --type avro
             {'a':1,}                             | not valid JSON at line 1
             []                                   | no JSON object
             """)
@@ -132,8 +135,12 @@ final class JsonSchemaTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             {'required':['a'],'connect.index':1} | {'a':1} | {} | required property 'a' not found
             {'format':'date-time','type':'string'} | 'x' | 'x' 'y' | not valid JSON
+            {'const':{'a':[0.5,1]}} | {'a':[0.50,1.0]} | {'a':[0.6,1]} | constant
+            {'uniqueItems':true} | [1,1e999999999] | [1,1.0] | unique
+            {} | 1 | \uFEFF1 | byte order mark
+            {'$ref':'https://json-schema.org/draft/2020-12/schema'} | {'not':{}} | {'not':{'minLength':-1}} | 'not.minLength'
             {'pattern':'^(?!x)'} | 'y' | 'x' | does not match
-            {'pattern':'^(?!x)(.*a){12}b'} | 1 | 'aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa' | takes too long
+            {'pattern':'^(?!x)(.*a){12}\\\\1b'} | 1 | 'aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa' | takes too long
             {'properties':{'a':{'$ref':'#/properties/a'}}} | {} | {'a':1} | without end
             {'$schema':'http://json-schema.org/draft-04/schema#','minimum':1,'exclusiveMinimum':true} | 2 | 1 | minimum
             {'$schema':'http://json-schema.org/draft-06/schema#','const':1} | 1 | 2 | constant
@@ -165,5 +172,64 @@ final class JsonSchemaTest {
 
     private static ParsedSchema parsed(String text, SchemaSource... references) throws InvalidSchemaException {
         return Schemas.parsed(SchemaFormat.JSON, text, references);
+    }
+
+    @Test
+    void anotherPartOrBranchIsNoProofUnderTheLenientPolicy() throws Exception {
+        for (String keyword : List.of("allOf", "oneOf")) {
+            String text =
+                    "{'" + keyword + "':[{'properties':{'id':{'type':'string'}}},{'properties':{'n':{'type':'%s'}}}]}";
+            assertVerdict(
+                    Verdict.backward(
+                            parsed(text.formatted("string")),
+                            parsed(text.formatted("integer")),
+                            "version 3",
+                            CompatibilityPolicy.LENIENT),
+                    "'n' is string");
+        }
+    }
+
+    @Test
+    void unevaluatedPropertiesCloseAnObject() throws Exception {
+        String text = "{'$schema':'2020-12','unevaluatedProperties':false,'allOf':[{'properties':{%s}}]}";
+        ParsedSchema with = parsed(text.formatted("'n':{'type':'integer'}"));
+        assertVerdict(backward(with, parsed(text.formatted(""))), null);
+        assertVerdict(backward(parsed(text.formatted("")), with), "the object is closed");
+    }
+
+    @Test
+    void aReferenceIsReadInItsOwnDraft() throws Exception {
+        ParsedSchema schema = parsed(
+                "{'$ref':'p'}",
+                new SchemaSource("p", json("{'$schema':'draft-04','minimum':0,'exclusiveMinimum':true}")));
+        check(schema, "5");
+        assertThatThrownBy(() -> check(schema, "0")).hasMessageContaining("minimum");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "2020-12 | '$dynamicAnchor':'n' | '$dynamicRef':'#n'",
+                "2019-09 | '$recursiveAnchor':true | '$recursiveRef':'#'"
+            })
+    void aDynamicReferenceMeansTheOutermostAnchor(String draft, String anchor, String ref) throws Exception {
+        ParsedSchema schema = parsed(
+                "{'$schema':'%s',%s,'$ref':'tree','maxItems':1}".formatted(draft, anchor),
+                new SchemaSource("tree", json("{%s,'items':{%s}}".formatted(anchor, ref))));
+        check(schema, "[[1]]");
+        assertThatThrownBy(() -> check(schema, "[[1,2]]")).hasMessageContaining("at most 1");
+    }
+
+    @Test
+    void aUnionOfThousandsGainsABranchWhileAllOthersChange() throws Exception {
+        String event = "{'properties':{'kind':{'const':%d},'n':{'type':'integer'}}}";
+        String all = IntStream.range(0, 2_000).mapToObj(event::formatted).collect(Collectors.joining(","));
+        assertVerdict(
+                backward(
+                        parsed("{'oneOf':[{'type':'null'}," + all.replace("integer", "number") + "]}"),
+                        parsed("{'oneOf':[" + all + "]}")),
+                null);
     }
 }

@@ -8,6 +8,8 @@ import static io.lograft.broker.schema.format.Schemas.resource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.UnknownFieldSet;
 import io.lograft.broker.schema.format.InvalidSchemaException;
 import io.lograft.broker.schema.format.ParsedSchema;
 import io.lograft.broker.schema.format.SchemaFormat;
@@ -15,6 +17,8 @@ import io.lograft.broker.schema.format.SchemaSource;
 import io.lograft.broker.schema.format.Schemas;
 import io.lograft.broker.schema.format.Verdict;
 import io.lograft.broker.schema.format.parser.SchemaParser;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,6 +86,8 @@ final class ProtobufSchemaTest {
             int32 a = 1;               | oneof o { int32 a = 1; }    |
             oneof o { int32 a = 1; }   | oneof o { int32 a = 1; bool b = 2; } |
             map<int32, B> a = 1;       | map<int64, B> b = 1;        |
+            oneof o { int32 a = 1; bool b = 2; } | oneof o { int32 a = 1; } bool b = 2; |
+            oneof o { int32 a = 1; } oneof p { bool b = 2; } | oneof o { int32 a = 1; bool b = 2; } | is a oneof with [b]
             int32 a = 1;               | sint32 a = 1;               | 'A.a' is sint32 in the new schema, but int32 in version 3
             float a = 1;               | fixed32 a = 1;              | but float
             bytes a = 1;               | B a = 1;                    | is B in the new
@@ -125,6 +131,13 @@ final class ProtobufSchemaTest {
             message A { int32 a = 1; bool b = 1; } | number 1 has already been used
             message A { int32 a = 1; reserved 1; } | 'A.a' has a reserved number
             enum E { A = 1; }                      | does not begin with 0
+            enum A { X = 0; } enum B { X = 0; }    | X is defined twice
+            enum A { X = 0; Y = 0; }               | allow_alias
+            enum A { X = 0; reserved 0; }          | the number 0 twice
+            message A { bool a_b = 1; bool aB = 2; } | the JSON name of another
+            message A { map<float, A> a = 1; }     | whose keys must be
+            message A { required bool a = 1; }     | proto3 does not allow
+            message A { bool a = 19000; }          | Protobuf does not allow
             message A { int32 a }                  | expected '='
             """)
     void saysWhyANewSchemaIsInvalid(String text, String reason) {
@@ -150,6 +163,7 @@ final class ProtobufSchemaTest {
             order  | 002a030a01ff     | not UTF-8 text, in field 'voucher.sku'
             order  | 000d00000000     | another type than int64, in field 'order_id'
             order  | 002a050a01       | cut off or malformed near byte 2, in field 'voucher'
+            order  | 0801             | lacks the message index
             order  | 007801           | its field 15 is missing from shop.Order
             legacy | 00120178         | a required value is missing, in field 'id'
             legacy | 0008012b30072c   | has no value 7, in field 'part.kind'
@@ -177,5 +191,38 @@ final class ProtobufSchemaTest {
 
     private static ParsedSchema exactly(String source) throws InvalidSchemaException {
         return SchemaParser.ofNew(SchemaFormat.PROTOBUF, source, List.of());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            edition = '2023'; import 'google/protobuf/cpp_features.proto'; option features.(pb.cpp).string_type = VIEW; | string_type: VIEW
+            edition = '2024'; import option 'google/protobuf/java_features.proto'; option features.(pb.java).large_enum = true; | large_enum: true
+            import 'google/protobuf/cpp_file_options.proto'; message M {} | cpp_file_options
+            import 'google/type/localized_text.proto'; message M { optional google.type.LocalizedText t = 1; } | .LocalizedText t
+            package p; import 'google/protobuf/descriptor.proto'; option (a).b.(c) = 1; \
+            message A { optional A b = 1; extensions 2; } extend A { optional int32 c = 2; } \
+            extend google.protobuf.FileOptions { optional A a = 5000; } | b { [p.c]: 1 }
+            """)
+    void theDescriptorHasWhatTheTextSays(String text, String printed) throws Exception {
+        assertThat(exactly(exactly(text).textIn("serialized")).text()).contains(printed);
+    }
+
+    @Test
+    void aDescriptorIsKeptIfTextWouldLoseSomething() throws Exception {
+        FileDescriptorProto.Builder file = FileDescriptorProto.newBuilder();
+        file.getOptionsBuilder()
+                .setUnknownFields(
+                        UnknownFieldSet.newBuilder().mergeVarintField(5_000, 1).build());
+        String descriptor = Base64.getEncoder().encodeToString(file.build().toByteArray());
+        assertThat(exactly(descriptor).text()).isEqualTo(descriptor);
+    }
+
+    @Test
+    void anOptionThatIsEncodedInTwoPartsIsPrintedAsOne() throws Exception {
+        FileDescriptorProto.Builder file = FileDescriptorProto.newBuilder().addDependency("confluent/meta.proto");
+        file.getOptionsBuilder().mergeFrom(HexFormat.of().parseHex("8244030a0161" + "8244031a0162"));
+        assertThat(exactly(Base64.getEncoder().encodeToString(file.build().toByteArray()))
+                        .text())
+                .contains("{ doc: \"a\" tags: \"b\"");
     }
 }

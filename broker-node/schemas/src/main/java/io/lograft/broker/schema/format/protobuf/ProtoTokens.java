@@ -1,0 +1,175 @@
+package io.lograft.broker.schema.format.protobuf;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
+import io.lograft.broker.schema.format.AbandonedWork;
+import io.lograft.broker.schema.format.ParsedSchema;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads .proto text as words, numbers, strings and signs. A mistake is an IllegalArgumentException that names its line. */
+final class ProtoTokens {
+    private static final Pattern GAP = Pattern.compile("(?s)(?:[\\s\\x{FEFF}]++|//[^\\n]*+|/\\*.*?\\*/)*+");
+    private static final Pattern TOKEN = Pattern.compile(
+            "(?s)[A-Za-z_]\\w*+|\\.?\\d(?:[eE][+-]|[\\w.])*+|\"(?:[^\"\\\\]++|\\\\.)*+\"|'(?:[^'\\\\]++|\\\\.)*+'|/\\*|.|");
+    private static final Set<String> UNCLOSED = Set.of("\"", "'", "/*");
+
+    private final String text;
+    private final boolean isStrict;
+    private final Matcher gaps;
+    private final Matcher tokens;
+    private String next = "";
+    private int position;
+
+    ProtoTokens(String text, ParsedSchema.Origin origin) {
+        this.text = text;
+        this.isStrict = origin == ParsedSchema.Origin.NEW;
+        this.gaps = GAP.matcher(text);
+        this.tokens = TOKEN.matcher(text);
+        moveTo(0);
+    }
+
+    private void moveTo(int from) {
+        AbandonedWork.check();
+        position = gaps.find(from) ? gaps.end() : from;
+        next = tokens.find(position) ? tokens.group() : "";
+        if (UNCLOSED.contains(next)) {
+            throw mistake(next + " is not closed");
+        }
+    }
+
+    /** Empty at the end. */
+    String peek() {
+        return next;
+    }
+
+    /** The token that comes so many after the next one. */
+    String peek(int count) {
+        int start = position;
+        for (int passed = 0; passed < count; passed++) {
+            moveTo(position + next.length());
+        }
+        String found = next;
+        moveTo(start);
+        return found;
+    }
+
+    String take() {
+        String taken = next;
+        if (taken.isEmpty()) {
+            throw mistake("the text ends too early");
+        }
+        moveTo(position + taken.length());
+        return taken;
+    }
+
+    /** Takes the next token if it is this one. */
+    boolean takes(String token) {
+        return next.equals(token) && !take().isEmpty();
+    }
+
+    void expect(String token) {
+        if (!takes(token)) {
+            throw expected("'" + token + "'");
+        }
+    }
+
+    boolean isAtWord() {
+        return !next.isEmpty() && (Character.isLetter(next.charAt(0)) || next.charAt(0) == '_');
+    }
+
+    boolean isAtString() {
+        return next.startsWith("\"") || next.startsWith("'");
+    }
+
+    String word() {
+        if (!isAtWord()) {
+            throw expected("a name");
+        }
+        return take();
+    }
+
+    /** Words with dots between them, and perhaps one before them. */
+    String name() {
+        StringBuilder name = new StringBuilder(takes(".") ? "." : "").append(word());
+        while (next.startsWith(".") || next.equals("-")) {
+            requireOfNew(next.equals("."), "a name has only letters, digits and underscores, and begins with no digit");
+            String joint = take();
+            name.append(joint).append(joint.endsWith(".") ? word() : joint.equals("-") ? take() : "");
+        }
+        return name.toString();
+    }
+
+    int integer() {
+        String sign = takes("-") ? "-" : "";
+        try {
+            // A stored text may have a decimal number that begins with 0.
+            int number = (!isStrict && next.startsWith("0") && next.matches("\\d*[89]\\d*"))
+                    ? Integer.parseInt(sign + next)
+                    : Integer.decode(sign + next);
+            take();
+            return number;
+        } catch (NumberFormatException other) {
+            throw expected("a whole number of 32 bits");
+        }
+    }
+
+    /** Strings that follow each other are one. */
+    ByteString bytes() {
+        if (!isAtString()) {
+            throw expected("a string");
+        }
+        ByteString all = ByteString.EMPTY;
+        while (isAtString()) {
+            all = all.concat(unescaped(next.substring(1, next.length() - 1)));
+            take();
+        }
+        return all;
+    }
+
+    private ByteString unescaped(String content) {
+        requireOfNew(content.indexOf('\n') < 0, "a string must end in its line");
+        try {
+            return TextFormat.unescapeBytes(content);
+        } catch (TextFormat.InvalidEscapeSequenceException invalid) {
+            requireOfNew(false, invalid.getMessage());
+            return ByteString.copyFromUtf8(content);
+        }
+    }
+
+    String string() {
+        return bytes().toStringUtf8();
+    }
+
+    /** Reads the statements between two braces. */
+    void block(Runnable statement) {
+        expect("{");
+        while (!takes("}")) {
+            if (!takes(";")) {
+                statement.run();
+            }
+        }
+    }
+
+    /** A rule of protoc that other registries do not have, so that a stored text may break it. */
+    void requireOfNew(boolean holds, String rule) {
+        if (isStrict && !holds) {
+            throw mistake(rule);
+        }
+    }
+
+    IllegalArgumentException expected(String what) {
+        return mistake("expected " + what + ", but found " + (next.isEmpty() ? "the end" : "'" + next + "'"));
+    }
+
+    IllegalArgumentException mistake(String problem) {
+        long line = 1
+                + text.chars()
+                        .limit(position)
+                        .filter(character -> character == '\n')
+                        .count();
+        return new IllegalArgumentException(
+                "at line " + line + " column " + (position - text.lastIndexOf('\n', position - 1)) + ": " + problem);
+    }
+}

@@ -1,0 +1,126 @@
+package io.lograft.broker.schema.registry;
+
+import io.lograft.broker.schema.format.InvalidSchemaException;
+import io.lograft.broker.schema.format.ParsedSchema;
+import io.lograft.broker.schema.format.SchemaFormat;
+import io.lograft.broker.schema.format.SchemaSource;
+import io.lograft.broker.schema.format.SharedImports;
+import io.lograft.broker.schema.format.parser.SchemaParser;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Keeps the parsed schemas that were used last, within a size. An import counts once however many of them share it, and
+ * leaves with the last of them. Safe for use by several threads, and no lock is held while a schema is parsed.
+ */
+final class ParsedCache {
+    /** A parsed schema takes about ten times its text. */
+    static final int BYTES_PER_CHAR = 10;
+
+    private static final int ENTRY_CHARS = 100;
+
+    /** All that a parsed schema depends on. */
+    record Input(SchemaFormat format, String text, List<SchemaSource> references) {}
+
+    /** Has either a schema or a failure, which would cost as much to find again. */
+    private record Kept(ParsedSchema schema, InvalidSchemaException failure, long chars, List<Shared> imports) {}
+
+    private static final class Shared {
+        private final Object key;
+        private final Object value;
+        private final int chars;
+        private int userCount;
+
+        Shared(Object key, Object value, int chars) {
+            this.key = key;
+            this.value = value;
+            this.chars = chars;
+        }
+    }
+
+    private final long charsMax;
+
+    /** Least recently used first. */
+    private final LinkedHashMap<Input, Kept> kept = new LinkedHashMap<>(16, 0.75f, true);
+
+    private final Map<Object, Shared> imports = new HashMap<>();
+    private long keptChars;
+
+    ParsedCache(long charsMax) {
+        this.charsMax = charsMax;
+    }
+
+    ParsedSchema of(Input input) throws InvalidSchemaException {
+        Kept found = find(input);
+        if (found == null) {
+            found = keep(input, parse(input));
+        }
+        if (found.failure != null) {
+            throw found.failure;
+        }
+        return found.schema;
+    }
+
+    private Kept parse(Input input) {
+        List<Shared> used = new ArrayList<>();
+        SharedImports sharing = new SharedImports() {
+            @Override
+            public <T> T of(Object key, int chars, Class<T> type, Parsing<T> parsing) throws InvalidSchemaException {
+                Shared known = findImport(key);
+                used.add(known != null ? known : new Shared(key, parsing.run(), chars));
+                return type.cast(used.getLast().value);
+            }
+        };
+        long entryChars = ENTRY_CHARS * (1L + input.references.size());
+        try {
+            for (SchemaSource reference : input.references) {
+                // The key keeps these texts, even after they are deleted from the registry.
+                var unused = sharing.of(
+                        List.of(reference), reference.text().length() / BYTES_PER_CHAR, String.class, reference::text);
+            }
+            ParsedSchema schema = SchemaParser.ofStored(input.format, input.text, input.references, sharing);
+            return new Kept(schema, null, entryChars + schema.ownChars(), used);
+        } catch (InvalidSchemaException invalid) {
+            return new Kept(null, invalid, entryChars + input.text.length(), used);
+        }
+    }
+
+    private synchronized Kept find(Input input) {
+        return kept.get(input);
+    }
+
+    private synchronized Shared findImport(Object key) {
+        return imports.get(key);
+    }
+
+    private synchronized Kept keep(Input input, Kept parsed) {
+        Kept earlier = kept.putIfAbsent(input, parsed);
+        if (earlier != null) {
+            return earlier;
+        }
+        keptChars += parsed.chars;
+        for (Shared one : parsed.imports) {
+            if (one.userCount++ == 0) {
+                imports.putIfAbsent(one.key, one);
+                keptChars += one.chars;
+            }
+        }
+        while (keptChars > charsMax && kept.size() > 1) {
+            release(kept.pollFirstEntry().getValue());
+        }
+        return parsed;
+    }
+
+    private void release(Kept dropped) {
+        keptChars -= dropped.chars;
+        for (Shared one : dropped.imports) {
+            if (--one.userCount == 0) {
+                imports.remove(one.key, one);
+                keptChars -= one.chars;
+            }
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.lograft.broker.schema.registry;
+
+import io.lograft.broker.schema.registry.RegistryRecord.Schema;
+import io.lograft.broker.schema.registry.RegistryRecord.Version;
+import io.lograft.model.SchemaDefinition;
+import io.lograft.model.SchemaReference;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Frees the name of a version whose subject was deleted and registered again elsewhere.
+ *
+ * <p>Records may still have the old ids. So the old versions move to the subject {@code NAME~replaced-ID}, and the
+ * schemas that refer to them follow. Every id then keeps its meaning, and the name can get its new one.
+ */
+final class ReplacedVersions {
+    private ReplacedVersions() {}
+
+    /**
+     * Moves this version and the later ones of its subject, because a number is given again only if all of them are gone.
+     *
+     * @param isCurrent the versions and schemas that belong to the new subject, and stay as they are
+     */
+    static List<RegistryRecord> moving(RegistryImage image, Version first, Predicate<RegistryRecord> isCurrent) {
+        List<RegistryRecord> records = new ArrayList<>();
+        Map<VersionName, Version> moved = new TreeMap<>();
+        for (Version old : image.versionsOf(first.name().subject())) {
+            if (old.equals(first) || (old.name().number() > first.name().number() && !isCurrent.test(old))) {
+                moved.put(old.name(), old);
+                records.add(new Version(newName(old), old.idNumber(), old.isDeleted()));
+                records.add(new RegistryRecord.NoVersion(old.name()));
+            }
+        }
+        moved.keySet().stream()
+                .flatMap(name -> image.referrersOf(name).stream())
+                .distinct()
+                .flatMap(id -> image.schema(id).stream())
+                .filter(isCurrent.negate())
+                .forEach(referrer -> records.add(following(referrer, moved)));
+        return records;
+    }
+
+    static VersionName newName(Version old) {
+        return new VersionName(
+                old.name().subject().replaced(old.idNumber()), old.name().number());
+    }
+
+    private static Schema following(Schema referrer, Map<VersionName, Version> moved) {
+        SchemaDefinition definition = renaming(referrer.definition(), reference -> {
+            Version old = moved.get(VersionName.of(reference, referrer.id().context()));
+            return reference.subject() + (old == null ? "" : SubjectName.REPLACED + old.idNumber());
+        });
+        return new Schema(referrer.id(), referrer.guid(), definition, referrer.fingerprint());
+    }
+
+    /** A schema with the references that its author gave it. */
+    static SchemaDefinition asRegistered(SchemaDefinition definition) {
+        return renaming(
+                definition,
+                reference -> SubjectName.parse(reference.subject()).original().toString());
+    }
+
+    private static SchemaDefinition renaming(SchemaDefinition definition, Function<SchemaReference, String> subject) {
+        return definition.withReferences(definition.references().stream()
+                .map(one -> new SchemaReference(one.name(), subject.apply(one), one.version()))
+                .toList());
+    }
+}
