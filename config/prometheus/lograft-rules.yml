@@ -161,6 +161,13 @@ groups:
         annotations:
           summary: "mirror {{ $labels.mirror }} no longer copies {{ $value }} partitions"
 
+      - alert: LograftMirrorStale
+        expr: max by (job, mirror, part) (lograft_mirror_sync_age_seconds) > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "mirror {{ $labels.mirror }} has not copied {{ $labels.part }} for {{ $value | humanizeDuration }}"
+
       # The local retention waits for uploads, so the disks fill meanwhile.
       - alert: LograftUploadsBehind
         expr: lograft_remote_upload_lag_seconds > 300

@@ -29,6 +29,9 @@ test("a mirror is paused, resumed, promoted and deleted", async () => {
   await submit();
   await page.getByRole("dialog").getByText("UNSAFE_CHANGE").waitFor();
   await press("Cancel");
+  await press("Throttle mirror east");
+  await submit({ throttle: "5000000" });
+  await sees("The throttle of mirror east is changed.");
   await press("Pause mirror east");
   await submit();
   await press("Resume mirror east");

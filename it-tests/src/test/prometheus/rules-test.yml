@@ -25,6 +25,7 @@ tests:
       - {series: 'up{job="lograft"}', values: 1 0+0x10 1}
       - {series: 'lograft_full_log_directories{job="lograft"}', values: 0 1+0x10 0}
       - {series: 'lograft_mirror_lag_seconds{job="lograft",mirror="old"}', values: 300 301+60x10 0}
+      - {series: 'lograft_mirror_sync_age_seconds{job="lograft",mirror="old",part="offsets"}', values: 300 301+60x10 0}
       - {series: 'lograft_mirror_failed_partitions{job="lograft",mirror="old"}', values: 0 1+0x10 0}
       - {series: 'lograft_restore_point_delay_seconds{job="lograft",cause="transaction"}', values: 300+60x11 0}
       - {series: 'lograft_remote_upload_lag_seconds{job="lograft"}', values: 300 301+60x10 0}
@@ -67,6 +68,7 @@ tests:
           - {labels: '{alertname="LograftUserCertificateExpiring"}', value: 1}
           - {labels: '{alertname="LograftMirrorBehind"}', value: 1}
           - {labels: '{alertname="LograftRestorePointAgeing"}', value: 1}
+          - {labels: '{alertname="LograftMirrorStale"}', value: 1}
           - {labels: '{alertname="LograftUploadsBehind"}', value: 1}
           - {labels: '{alertname="LograftTransactionOpenTooLong"}', value: 1}
       - expr: *began

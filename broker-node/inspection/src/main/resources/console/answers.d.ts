@@ -71,6 +71,7 @@ interface Answers {
   "storage": StoragePage;
   "subject": SubjectPage;
   "subjects": SubjectList;
+  "throttle-mirror": Done;
   "topic": TopicPage;
   "topic-queues": QueuesOfTopic;
   "topics": TopicList;
@@ -368,6 +369,7 @@ type MirrorSummary = {
   groupPatterns: string[];
   throttleBytesPerSecond: number;
   keep: boolean;
+  access: string;
   topicCount: number;
   partitionCount: number;
   failedPartitionCount: number;

@@ -1,12 +1,12 @@
-// The dialogs that pause, resume, end and delete a mirror.
-import { el } from "./elements.js";
+// The dialogs that pause, resume, throttle, end and delete a mirror.
+import { el, field } from "./elements.js";
 import { amount } from "./format.js";
 import { ask } from "./requests.js";
 
 /** @import { Action } from "./actions.js" */
 
 /** Those that fit the mirror's state. @param {Answers["mirror"]} answer @returns {Action[]} */
-export function mirrorActions({ name: mirror, state, failedPartitionCount, denial }) {
+export function mirrorActions({ name: mirror, state, failedPartitionCount, throttleBytesPerSecond, denial }) {
   /** @param {"pause-mirror" | "resume-mirror"} path @param {string} outcome */
   const change = (path, outcome) => async () => {
     await ask(path, { mirror }, "POST");
@@ -31,6 +31,21 @@ export function mirrorActions({ name: mirror, state, failedPartitionCount, denia
         title: `Resume mirror ${mirror}`,
         fields: () => [el("p", {}, "Copying continues, and failed partitions are checked again.")],
         run: change("resume-mirror", "resumed"),
+      },
+    ],
+    [
+      !isEnded,
+      {
+        label: "Throttle",
+        title: `Throttle mirror ${mirror}`,
+        fields: () => [
+          el("p", {}, "The limit applies to each broker. 0 removes it."),
+          field("Bytes per second", "throttle", { throttle: String(throttleBytesPerSecond) }, "number"),
+        ],
+        run: async (values) => {
+          await ask("throttle-mirror", { ...values, mirror }, "POST");
+          return `The throttle of mirror ${mirror} is changed.`;
+        },
       },
     ],
     [

@@ -1,7 +1,7 @@
 // The pages about mirrors.
 import { actions } from "./actions.js";
 import { behind, el, field, figures, heading, link, pager, pill, search, table } from "./elements.js";
-import { count, duration } from "./format.js";
+import { bytes, count, duration } from "./format.js";
 import { mirrorActions } from "./mirror-actions.js";
 import { feed, live } from "./requests.js";
 
@@ -57,6 +57,8 @@ export const mirror = (params, left) => {
         Topics: count(answer.topicCount),
         Groups: count(answer.groupCount),
         "Age of their offsets": duration(answer.offsetsAgeMs),
+        Throttle: answer.throttleBytesPerSecond > 0 ? `${bytes(answer.throttleBytesPerSecond)}/s` : "none",
+        "Copied access": answer.access,
       }),
     ]),
     search("mirror", { mirror: params.mirror }, field("Topic", "filter", params)),

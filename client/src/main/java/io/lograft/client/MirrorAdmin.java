@@ -10,6 +10,7 @@ import io.lograft.proto.v1.CreateMirrorResponse;
 import io.lograft.proto.v1.DescribeMirrorsRequest;
 import io.lograft.proto.v1.EndMirrorRequest;
 import io.lograft.proto.v1.EndMirrorResponse;
+import io.lograft.proto.v1.MirrorAccess;
 import io.lograft.proto.v1.MirrorAction;
 import io.lograft.proto.v1.MirrorOptions;
 import io.lograft.proto.v1.MirrorServiceGrpc;
@@ -19,6 +20,7 @@ import io.lograft.proto.v1.VerifyMirrorRequest;
 import io.lograft.proto.v1.VerifyMirrorResponse;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -71,6 +73,13 @@ public final class MirrorAdmin {
     public record Comparison(
             TopicPartition partition, long equalRecords, long unmatchedRecords, Optional<String> difference) {}
 
+    /** Nothing, or what {@link NewMirror.Feature#ACLS} or {@link NewMirror.Feature#USERS} copies. */
+    public enum AccessScope {
+        NONE,
+        ACLS,
+        USERS
+    }
+
     MirrorAdmin(AdminCalls calls) {
         this.calls = calls;
     }
@@ -97,6 +106,7 @@ public final class MirrorAdmin {
                         .addAllGroups(mirror.groups())
                         .setThrottleBytesPerSecond(mirror.throttleBytesPerSecond())
                         .setKeep(mirror.features().contains(NewMirror.Feature.KEEP)))
+                .setUsers(mirror.features().contains(NewMirror.Feature.USERS))
                 .setAcls(mirror.features().contains(NewMirror.Feature.ACLS))
                 .setReverse(mirror.features().contains(NewMirror.Feature.REVERSE));
     }
@@ -104,6 +114,11 @@ public final class MirrorAdmin {
     private MirrorPlan create(CreateMirrorRequest.Builder request) {
         CreateMirrorResponse answer =
                 askPatiently(MirrorServiceGrpc.getCreateMirrorMethod(), request.build(), Duration.ZERO);
+        if (request.getUsers() && !answer.getUsers()) {
+            throw new LograftException(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "the broker is too old to copy users, and has served the rest of the request without them");
+        }
         return new MirrorPlan(
                 answer.getTopicsList().stream()
                         .map(topic -> new MirrorPlan.Topic(
@@ -141,29 +156,39 @@ public final class MirrorAdmin {
 
     /** Stops copying. The topics stay read-only. */
     public void pause(String name) {
-        alter(name, MirrorAction.MIRROR_ACTION_PAUSE);
+        alter(change(name, MirrorAction.MIRROR_ACTION_PAUSE));
     }
 
     /** Continues copying, and checks failed partitions again. */
     public void resume(String name) {
-        alter(name, MirrorAction.MIRROR_ACTION_RESUME);
+        alter(change(name, MirrorAction.MIRROR_ACTION_RESUME));
     }
 
     /** Throws with UNSAFE_CHANGE while the mirror has read-only topics. */
     public void delete(String name) {
         calls.remove(
                 MirrorServiceGrpc.getAlterMirrorMethod(),
-                AlterMirrorRequest.newBuilder()
-                        .setName(name)
-                        .setAction(MirrorAction.MIRROR_ACTION_DELETE)
-                        .build(),
+                change(name, MirrorAction.MIRROR_ACTION_DELETE).build(),
                 ErrorCode.UNKNOWN_MIRROR);
     }
 
-    private void alter(String name, MirrorAction action) {
-        calls.ask(
-                MirrorServiceGrpc.getAlterMirrorMethod(),
-                AlterMirrorRequest.newBuilder().setName(name).setAction(action).build());
+    /** Sets the most that each broker fetches; 0 for no limit. It applies from the next fetch on. */
+    public void throttle(String name, long bytesPerSecond) {
+        alter(change(name, MirrorAction.MIRROR_ACTION_THROTTLE).setThrottleBytesPerSecond(bytesPerSecond));
+    }
+
+    /** Chooses which ACLs and users are copied from now on. Those that were copied stay. */
+    public void followAccess(String name, AccessScope scope) {
+        alter(change(name, MirrorAction.MIRROR_ACTION_ACCESS)
+                .setAccess(MirrorAccess.valueOf("MIRROR_ACCESS_" + scope)));
+    }
+
+    private static AlterMirrorRequest.Builder change(String name, MirrorAction action) {
+        return AlterMirrorRequest.newBuilder().setName(name).setAction(action);
+    }
+
+    private void alter(AlterMirrorRequest.Builder request) {
+        calls.ask(MirrorServiceGrpc.getAlterMirrorMethod(), request.build());
     }
 
     /**
@@ -231,13 +256,26 @@ public final class MirrorAdmin {
                         options.getExcludedTopicsList(),
                         options.getGroupsList(),
                         options.getThrottleBytesPerSecond(),
-                        options.getKeep() ? Set.of(NewMirror.Feature.KEEP) : Set.of(),
+                        features(status),
                         options.getSchemaRegistryUrl()),
                 status.getState(),
                 partitions(status.getPartitionsList()),
                 upkeep.getGroupCount(),
                 duration(upkeep.hasOffsetsAgeMs() ? upkeep.getOffsetsAgeMs() : -1),
                 upkeep.getNotesList());
+    }
+
+    private static Set<NewMirror.Feature> features(MirrorStatus status) {
+        Set<NewMirror.Feature> features = EnumSet.noneOf(NewMirror.Feature.class);
+        if (status.getOptions().getKeep()) {
+            features.add(NewMirror.Feature.KEEP);
+        }
+        if (status.getAccess() == MirrorAccess.MIRROR_ACCESS_ACLS) {
+            features.add(NewMirror.Feature.ACLS);
+        } else if (status.getAccess() == MirrorAccess.MIRROR_ACCESS_USERS) {
+            features.add(NewMirror.Feature.USERS);
+        }
+        return features;
     }
 
     private static List<MirrorDescription.Partition> partitions(List<CopyStatus> copies) {

@@ -34,13 +34,15 @@ public record NewMirror(
     public enum Feature {
         /** The topics have a retention of their own, and do not follow the source's log start. */
         KEEP,
-        /** The ACLs of topics, groups and transactional ids are copied, once. */
+        /** The ACLs of topics, groups and transactional ids are copied, with their later changes. */
         ACLS,
         /**
          * Topics that the source has mirrored from this cluster are taken over. They need {@code read.only=true}, and
          * no record beyond {@link MirrorPlan.Topic#keptOffsets}.
          */
-        REVERSE
+        REVERSE,
+        /** All ACLs, passwords, members of roles, blocks and quotas of a Lograft are copied, with their later changes. */
+        USERS
     }
 
     /** Throws IllegalArgumentException for an address with a login in it, which would reach the audit log. */

@@ -1,6 +1,7 @@
 package io.lograft.wire;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.lograft.access.AccessEntry;
 import io.lograft.access.AccessRule;
 import io.lograft.access.BlockedUser;
@@ -60,6 +61,18 @@ public final class AccessItems {
             item.setBlockedUser(((BlockedUser) entry).user());
         }
         return item.build();
+    }
+
+    public static byte[] toBytes(AccessEntry entry) {
+        return item(entry).toByteArray();
+    }
+
+    public static AccessEntry fromBytes(byte[] bytes) {
+        try {
+            return entry(AccessItem.parseFrom(bytes));
+        } catch (InvalidProtocolBufferException garbled) {
+            throw new IllegalArgumentException("an entry cannot be read", garbled);
+        }
     }
 
     public static List<AccessEntry> entries(List<AccessItem> items) {

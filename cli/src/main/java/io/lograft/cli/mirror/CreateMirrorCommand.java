@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "create",
         description = {
-            "Start to copy topics, their settings and the offsets of groups from another cluster.",
+            "Start to copy topics, their settings, queues and the offsets of groups from another cluster.",
             "The topics are read-only here until you promote them. A PATTERN is a regular expression for whole names,"
                     + " or several with commas between."
         },
@@ -77,8 +77,16 @@ final class CreateMirrorCommand extends MirrorCommand.MirrorVerb {
             description = "Apply the topics' retention here, and do not follow the source's deletions.")
     private boolean keeps;
 
-    @Option(names = "--acls", description = "Also copy the ACLs of topics, groups and transactional ids, once.")
+    @Option(
+            names = "--acls",
+            description = "Also copy the ACLs of topics, groups and transactional ids, and keep them current.")
     private boolean copiesAcls;
+
+    @Option(
+            names = "--users",
+            description =
+                    "Also copy all ACLs, passwords, roles, blocks and quotas of a Lograft, and keep them current.")
+    private boolean copiesUsers;
 
     @Option(
             names = "--reverse",
@@ -125,7 +133,15 @@ final class CreateMirrorCommand extends MirrorCommand.MirrorVerb {
             throw wrongUsage("--save needs --reverse");
         }
         Set<NewMirror.Feature> features = new HashSet<>();
-        Map.of(NewMirror.Feature.KEEP, keeps, NewMirror.Feature.ACLS, copiesAcls, NewMirror.Feature.REVERSE, isReverse)
+        Map.of(
+                        NewMirror.Feature.KEEP,
+                        keeps,
+                        NewMirror.Feature.ACLS,
+                        copiesAcls,
+                        NewMirror.Feature.USERS,
+                        copiesUsers,
+                        NewMirror.Feature.REVERSE,
+                        isReverse)
                 .forEach((feature, isWanted) -> {
                     if (isWanted) {
                         features.add(feature);
@@ -155,7 +171,7 @@ final class CreateMirrorCommand extends MirrorCommand.MirrorVerb {
                 .filter(topic -> !topic.action().equals("skip"))
                 .count();
         out.println((isDryRun ? "would create" : "created") + " mirror " + name + " with " + Amount.of(count, "topic")
-                + (copiesAcls ? ", " + Amount.of(plan.aclCount(), "ACL") : "") + " and "
+                + (copiesAcls || copiesUsers ? ", " + Amount.of(plan.aclCount(), "ACL") : "") + " and "
                 + Amount.of(plan.groups().size(), "group"));
         MirrorTables.printNotes(out, plan.notes());
     }

@@ -3,6 +3,7 @@ package io.lograft.cli.mirror;
 import io.lograft.broker.report.Json;
 import io.lograft.broker.report.MirrorJson;
 import io.lograft.broker.text.TerminalText;
+import io.lograft.cli.ByteRate;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.ClusterVerb;
@@ -32,6 +33,7 @@ import picocli.CommandLine.Parameters;
             MirrorCommand.ListMirrors.class,
             MirrorCommand.DescribeMirror.class,
             MirrorCommand.VerifyMirror.class,
+            MirrorCommand.ChangeMirror.class,
             MirrorCommand.PauseMirror.class,
             MirrorCommand.ResumeMirror.class,
             MirrorCommand.PromoteMirror.class,
@@ -91,6 +93,13 @@ public final class MirrorCommand extends NounCommand {
                 if (!mirror.options().schemaRegistry().isEmpty()) {
                     out.println("schemas come from " + mirror.options().schemaRegistry());
                 }
+                if (mirror.options().throttleBytesPerSecond() > 0) {
+                    out.println("each broker fetches at most "
+                            + mirror.options().throttleBytesPerSecond() + " bytes a second");
+                }
+                if (!MirrorJson.access(mirror).equals("none")) {
+                    out.println("copied access: " + MirrorJson.access(mirror));
+                }
                 mirror.offsetsAge()
                         .ifPresent(age -> out.println("the offsets of " + Amount.of(mirror.groupCount(), "group")
                                 + " were copied " + Amount.ofSeconds(age.toSeconds()) + " ago"));
@@ -144,6 +153,40 @@ public final class MirrorCommand extends NounCommand {
                     throw new CliFailure("DIFFERENT", "the source has other records in " + Amount.some(differing));
                 }
             });
+        }
+    }
+
+    /** {@code mirror alter}. */
+    @Command(
+            name = "alter",
+            description = "Change the throttle of a mirror, or which ACLs and users it copies.",
+            footer = {"", "Example:", "  lograft mirror alter old --throttle 50MB"})
+    static final class ChangeMirror extends MirrorVerb {
+        @Option(
+                names = "--throttle",
+                converter = ByteRate.class,
+                paramLabel = "BYTES",
+                description = "The bytes per second that each broker fetches at most. 0 removes the limit.")
+        private Long throttle;
+
+        @Option(
+                names = "--access",
+                paramLabel = "WHAT",
+                description = "acls or users, as the options of mirror create, or none. What was copied stays.")
+        private MirrorAdmin.AccessScope access;
+
+        @Override
+        protected Result run(CliContext context, Lograft cluster) {
+            if (throttle == null && access == null) {
+                throw wrongUsage("name a change with --throttle or --access");
+            }
+            if (access != null) {
+                cluster.admin().mirrors().followAccess(name, access);
+            }
+            if (throttle != null) {
+                cluster.admin().mirrors().throttle(name, throttle);
+            }
+            return done("altered");
         }
     }
 

@@ -28,8 +28,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Prepares the topics of a former source for a mirror in the other direction. A topic that has only records that both
@@ -40,6 +42,9 @@ import java.util.TreeMap;
  * complete, and a {@link WayBackJournal} is on disk before that.
  */
 final class WayBack {
+    /** The action for a compacted topic that is deleted in any case, because it may have missed tombstones. */
+    private static final String RECOPY = "recopy";
+
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -57,7 +62,8 @@ final class WayBack {
         this.cluster = cluster;
         this.admin = cluster.admin();
         this.topics = plan.topics().stream()
-                .filter(topic -> topic.action().equals("reverse"))
+                .filter(topic ->
+                        topic.action().equals("reverse") || topic.action().equals(RECOPY))
                 .toList();
         this.file = file;
         this.journalFile = file.resolveSibling(file.getFileName() + ".pending");
@@ -148,7 +154,7 @@ final class WayBack {
         notes.add(
                 "saved " + Amount.of(journal.get().recordCount(), "record") + " that the source lacks to " + file + ". "
                         + Amount.some(List.copyOf(journal.get().topics().keySet()))
-                        + " had more than the source, and will be copied again in full");
+                        + " could not be kept, and will be copied again in full");
         boolean isComplete = true;
         for (Map.Entry<String, WayBackJournal.Topic> topic :
                 journal.get().topics().entrySet()) {
@@ -171,6 +177,10 @@ final class WayBack {
 
     private SortedMap<TopicPartition, Rest> rests() {
         Map<TopicPartition, Long> kept = new HashMap<>();
+        Set<String> outdated = topics.stream()
+                .filter(topic -> topic.action().equals(RECOPY))
+                .map(MirrorPlan.Topic::name)
+                .collect(Collectors.toSet());
         for (MirrorPlan.Topic topic : topics) {
             int count = admin.describeTopic(topic.name()).partitions().size();
             if (count > topic.partitionCount()) {
@@ -190,8 +200,8 @@ final class WayBack {
         SortedMap<TopicPartition, Rest> rests = new TreeMap<>();
         if (!kept.isEmpty()) {
             admin.endOffsets(kept.keySet(), Isolation.UNCOMMITTED).forEach((partition, end) -> {
-                if (end > kept.get(partition)) {
-                    rests.put(partition, new Rest(kept.get(partition), end));
+                if (end > kept.get(partition) || outdated.contains(partition.topic())) {
+                    rests.put(partition, new Rest(Math.min(end, kept.get(partition)), end));
                 }
             });
         }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A queue works on a mirrored topic, and a queue of the source moves over as the manual says. */
+/** A queue works on a mirrored topic, and a queue of the source moves over with it. */
 @Tag("groups")
 class MirroredQueueTest {
     @RegisterExtension
@@ -41,20 +41,17 @@ class MirroredQueueTest {
         assertThat(work(east, "mail", "grep -v bad")).isEqualTo("done\n");
         write("open");
 
-        assertThat(west.tries("mirror create old --from " + eastBroker.kafkaBootstrap())
-                        .bothOrFail())
-                .contains("queues (share groups) are not copied: mail");
+        west.runs("mirror create old --from " + eastBroker.kafkaBootstrap());
         try (Lograft cluster = Lograft.connect(westBroker.bootstrap())) {
             awaitEnd(cluster, "old", "jobs-0", 3);
         }
-        assertThat(west.runs("topic list")).doesNotContain("__share_group_state");
+        assertThat(west.runs("mirror describe old")).doesNotContain("__share_group_state");
         west.runs("queue create audit --topic jobs");
         assertThat(work(west, "audit", "cat; echo").lines()).containsExactly("done", "bad", "open");
 
         assertThat(east.runs("queue describe mail")).containsPattern("jobs +0 +2 +3 ");
-        assertThat(west.tries("mirror promote old").bothOrFail()).contains("are not copied: mail");
-        west.runs("queue create mail --topic jobs --attempts 1");
-        west.runs("queue reset mail --to-offsets jobs:0=2 --execute");
+        west.sees("queue describe mail", "jobs +0 +2 +3 ");
+        west.runs("mirror promote old");
         assertThat(west.runs("queue redrive mail")).isEqualTo("1 record was offered again\n");
         assertThat(work(west, "mail", "cat; echo").lines()).containsExactlyInAnyOrder("bad", "open");
     }

@@ -15,6 +15,7 @@ import io.lograft.client.NewTopic;
 import io.lograft.client.Producer;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Eventually;
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -45,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** One Lograft mirrors another, takes over from it, and hands back. Each is a single broker. */
 @Tag("kafka")
 class TwoClustersTest {
+    private static final long FLOOR = 2 * OffsetGaps.STEP;
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final org.apache.kafka.common.TopicPartition KAFKA_ORDERS =
             new org.apache.kafka.common.TopicPartition("orders", 0);
@@ -193,7 +196,7 @@ class TwoClustersTest {
             write(west, "orders", 5);
             assertThat(resumed(west, "ahead"))
                     .extracting(MirrorChecks.Seen::offset)
-                    .containsExactly(10L, 11L, 12L, 13L, 14L);
+                    .isEqualTo(LongStream.range(FLOOR, FLOOR + 5).boxed().toList());
 
             east.restart(east.ids());
             // A broker that is ready may not lead its partitions yet.
@@ -211,7 +214,7 @@ class TwoClustersTest {
             assertThat(Files.readAllLines(saved)).hasSize(3).first().asString().contains("\"offset\":10");
             assertThat(old.admin().describeTopic("orders").configs()).containsEntry("flush.mode", "os");
             assertThat(directory.resolve("saved.jsonl.pending")).doesNotExist();
-            awaitEnd(old, "back", "orders-0", 15);
+            awaitEnd(old, "back", "orders-0", FLOOR + 5);
             lograft(east, "mirror promote back").orFail();
             assertThat(records(east.kafkaBootstrap(), "orders"))
                     .hasSize(15)
@@ -299,6 +302,13 @@ class TwoClustersTest {
         assertThat(lograft(west, "mirror describe old").orFail())
                 .containsPattern("recreated +0 +failed +2 .*deleted and recreated");
         assertThat(lograft(west, "mirror promote old").err()).contains("recreated-0 has failed");
+        Eventually.holds(
+                PATIENCE,
+                "the offsets that it holds back age",
+                () -> page(west, "/metrics")
+                        .lines()
+                        .filter(line -> line.startsWith("lograft_mirror_sync_age_seconds") && line.contains("offsets"))
+                        .anyMatch(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))) > 3));
         assertThat(lograft(west, "mirror verify old").status()).isOne();
         lograft(west, "topic delete recreated").orFail();
         awaitEnd(cluster, "old", "recreated-0", 4);

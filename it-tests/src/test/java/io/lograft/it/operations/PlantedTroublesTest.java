@@ -124,6 +124,7 @@ class PlantedTroublesTest {
                         "LeaderUnreachable",
                         "MirrorBehind",
                         "MirrorFailed",
+                        "MirrorStale",
                         "RemoteStorageFailing",
                         "ReplicaDamaged",
                         "RequestsFailing",
@@ -203,6 +204,7 @@ class PlantedTroublesTest {
                         "lograft_mirror_failed_partitions",
                         "lograft_mirror_lag_records",
                         "lograft_mirror_lag_seconds",
+                        "lograft_mirror_sync_age_seconds",
                         "lograft_sasl_plaintext_connections",
                         "lograft_user_certificate_expiry_seconds",
                         "lograft_schema_invalid_records");

@@ -1,13 +1,18 @@
 package io.lograft.it.speed;
 
+import io.lograft.client.Lograft;
+import io.lograft.client.NewMirror;
 import io.lograft.it.fixtures.ClusterProcesses;
+import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.Shell;
+import io.lograft.model.TopicPartition;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -91,6 +96,39 @@ class LongLinkBench {
                 FarClient.class.getName(),
                 brokers.address(bootstrap),
                 "alone");
+    }
+
+    /** Brokers 1 and 2 are a cluster each, and the second copies a backlog of the first. */
+    @Test
+    @Timeout(600)
+    void mirror() throws Exception {
+        brokers.startSome(List.of(), directory, "min.insync.replicas=1", "flush.mode=os");
+        for (int id : List.of(1, 2)) {
+            on(id, "sh", "-c", SOCKET_BUFFERS);
+            brokers.configure(
+                    id, "metadata.voters=" + id + "@" + brokers.hosts().address(id) + ":" + (brokers.grpcPort(id) + 1));
+        }
+        brokers.hosts().delay(1, 2, ROUND_TRIP);
+        brokers.restart(List.of(1, 2));
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", brokers.kafkaAddress(1)))) {
+            admin.createTopics(List.of(topic("copied", List.of(1)))).all().get();
+        }
+        replicate("writing the backlog");
+        replicate("writing more of it");
+        try (Lograft standby = Lograft.connect(brokers.address(2))) {
+            standby.admin().mirrors().create(NewMirror.of("far", brokers.kafkaAddress(1)));
+            List<TopicPartition> partitions = IntStream.range(0, PARTITIONS)
+                    .mapToObj(number -> new TopicPartition("copied", number))
+                    .toList();
+            LongSupplier copied = () -> standby.admin().endOffsets(partitions).values().stream()
+                    .mapToLong(Long::longValue)
+                    .sum();
+            FarClient.measure("a mirror", count -> {
+                long before = copied.getAsLong();
+                Eventually.holds(PATIENCE, "the mirror copies", () -> copied.getAsLong() >= before + count);
+                return (int) (copied.getAsLong() - before);
+            });
+        }
     }
 
     /** The producer is near the leader, and has more in flight than the link needs. */

@@ -4,18 +4,23 @@ import static io.lograft.metadata.codec.ProtoFields.bytes;
 import static io.lograft.metadata.codec.ProtoFields.topicId;
 
 import com.google.protobuf.Message;
+import io.lograft.metadata.command.FollowedAccess;
+import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.MirrorProgress;
 import io.lograft.metadata.command.TopicLink;
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
+import io.lograft.proto.v1.StoredAccessScope;
 import io.lograft.proto.v1.StoredChangeOver;
 import io.lograft.proto.v1.StoredChangeOverStep;
 import io.lograft.proto.v1.StoredCommand.AlterMirror;
 import io.lograft.proto.v1.StoredCopyFailure;
 import io.lograft.proto.v1.StoredCopyGap;
+import io.lograft.proto.v1.StoredCopyTime;
 import io.lograft.proto.v1.StoredGroupAtRisk;
 import io.lograft.proto.v1.StoredLinkState;
 import io.lograft.proto.v1.StoredMirror;
@@ -23,6 +28,7 @@ import io.lograft.proto.v1.StoredMirrorProgress;
 import io.lograft.proto.v1.StoredMirrorState;
 import io.lograft.proto.v1.StoredRecord;
 import io.lograft.proto.v1.StoredTopicLink;
+import io.lograft.wire.AccessItems;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -64,6 +70,24 @@ final class MirrorCodec {
                 stored.getUndoneBuilder().setMirror(name).setAttempt(attempt);
             case MirrorChange.NameGroupsAtRisk named ->
                 stored.getNameGroupsAtRiskBuilder().setMirror(named.mirror()).addAllGroups(groups(named.groups()));
+            case MirrorChange.SetThrottle(String name, long rate) ->
+                stored.getSetThrottleBuilder().setMirror(name).setBytesPerSecond(rate);
+            case MirrorChange.FollowAccess(String name, FollowedAccess.Scope scope) ->
+                stored.getFollowAccessBuilder().setMirror(name).setScope(scope(scope));
+            case MirrorChange.CopyAccess copy ->
+                stored.getCopyAccessBuilder()
+                        .setMirror(copy.mirror())
+                        .setScope(scope(copy.scope()))
+                        .setChange(AccessItems.change(
+                                copy.change().put(), copy.change().remove()))
+                        .addAllSeen(copy.seen())
+                        .addAllGone(copy.gone());
+            case MirrorChange.CopyGaps copy ->
+                stored.getCopyGapsBuilder()
+                        .setTopicId(bytes(copy.topic()))
+                        .addAllGaps(TopicCodec.offsetGaps(copy.gaps()));
+            case MirrorChange.CaughtUp report ->
+                stored.getCaughtUpBuilder().setTopicId(bytes(report.topic())).addAllTimes(times(report.wallMs()));
         }
         return stored.build();
     }
@@ -113,6 +137,25 @@ final class MirrorCodec {
                 new MirrorChange.NameGroupsAtRisk(
                         stored.getNameGroupsAtRisk().getMirror(),
                         groups(stored.getNameGroupsAtRisk().getGroupsList()));
+            case SET_THROTTLE ->
+                new MirrorChange.SetThrottle(
+                        stored.getSetThrottle().getMirror(),
+                        stored.getSetThrottle().getBytesPerSecond());
+            case FOLLOW_ACCESS ->
+                new MirrorChange.FollowAccess(
+                        stored.getFollowAccess().getMirror(),
+                        scope(stored.getFollowAccess().getScope()));
+            case COPY_ACCESS -> accessCopy(stored.getCopyAccess());
+            case COPY_GAPS ->
+                new MirrorChange.CopyGaps(
+                        topicId(stored.getCopyGaps().getTopicId()),
+                        stored.getCopyGaps().getGapsList().stream()
+                                .map(gaps -> new OffsetGaps(gaps.getBoundsList()))
+                                .toList());
+            case CAUGHT_UP ->
+                new MirrorChange.CaughtUp(
+                        topicId(stored.getCaughtUp().getTopicId()),
+                        times(stored.getCaughtUp().getTimesList()));
             case CHANGE_NOT_SET -> throw new UnknownMetadataException("a change of a mirror that names nothing");
         };
     }
@@ -167,7 +210,8 @@ final class MirrorCodec {
                 .setSourceTopicId(bytes(link.origin().topicId()))
                 .addAllOrigins(link.origin().clusterIds())
                 .setState(state(link.state()))
-                .addAllEndOffsets(link.endOffsets());
+                .addAllEndOffsets(link.endOffsets())
+                .addAllCaughtUp(times(link.findings().caughtUpAtMs()));
         link.findings().failures().forEach((partition, reason) -> stored.addFailures(failure(partition, reason)));
         link.findings().gaps().forEach((partition, gap) -> stored.addGaps(gap(partition, gap)));
         return stored.build();
@@ -185,13 +229,15 @@ final class MirrorCodec {
                 new TopicLink.Origin(topicId(stored.getSourceTopicId()), stored.getOriginsList()),
                 state(stored.getState()),
                 stored.getEndOffsetsList(),
-                new TopicLink.Findings(failures, gaps));
+                new TopicLink.Findings(failures, gaps, times(stored.getCaughtUpList())));
     }
 
     private static StoredMirrorProgress progress(MirrorProgress progress) {
         StoredMirrorProgress.Builder stored = StoredMirrorProgress.newBuilder()
                 .setMirror(progress.mirror())
-                .addAllGroupsAtRisk(groups(progress.groupsAtRisk()));
+                .addAllGroupsAtRisk(groups(progress.groupsAtRisk()))
+                .setAccessScope(scope(progress.access().scope()))
+                .addAllSeenAccess(progress.access().seen());
         progress.attempt().ifPresent(attempt -> stored.setAttempt(attempt(attempt)));
         return stored.build();
     }
@@ -201,7 +247,8 @@ final class MirrorCodec {
         return new MirrorProgress(
                 stored.getMirror(),
                 stored.hasAttempt() ? Optional.of(attempt(stored.getAttempt())) : Optional.empty(),
-                groups(stored.getGroupsAtRiskList()));
+                groups(stored.getGroupsAtRiskList()),
+                new FollowedAccess(scope(stored.getAccessScope()), new TreeSet<>(stored.getSeenAccessList())));
     }
 
     private static StoredChangeOver attempt(MirrorProgress.Attempt attempt) {
@@ -233,15 +280,26 @@ final class MirrorCodec {
         complete.endOffsets()
                 .forEach((topic, ends) ->
                         stored.addTopicsBuilder().setTopicId(bytes(topic)).addAllEndOffsets(ends));
+        complete.sourceEnds()
+                .forEach((topic, ends) ->
+                        stored.addSourceEndsBuilder().setTopicId(bytes(topic)).addAllEndOffsets(ends));
         return stored.build();
     }
 
     private static MirrorChange.Complete completion(AlterMirror.Complete stored) {
-        SortedMap<TopicId, List<Long>> ends = new TreeMap<>();
-        stored.getTopicsList()
-                .forEach(topic -> ends.put(topicId(topic.getTopicId()), List.copyOf(topic.getEndOffsetsList())));
         return new MirrorChange.Complete(
-                stored.getMirror(), stored.getAttempt(), state(stored.getState()), ends, stored.getEndsMirror());
+                stored.getMirror(),
+                stored.getAttempt(),
+                state(stored.getState()),
+                ends(stored.getTopicsList()),
+                stored.getEndsMirror(),
+                ends(stored.getSourceEndsList()));
+    }
+
+    private static SortedMap<TopicId, List<Long>> ends(List<AlterMirror.TopicEnds> stored) {
+        SortedMap<TopicId, List<Long>> ends = new TreeMap<>();
+        stored.forEach(topic -> ends.put(topicId(topic.getTopicId()), List.copyOf(topic.getEndOffsetsList())));
+        return ends;
     }
 
     private static List<StoredGroupAtRisk> groups(SortedMap<String, List<String>> groups) {
@@ -257,6 +315,44 @@ final class MirrorCodec {
         SortedMap<String, List<String>> groups = new TreeMap<>();
         stored.forEach(group -> groups.put(group.getGroup(), List.copyOf(group.getTopicsList())));
         return groups;
+    }
+
+    private static MirrorChange.CopyAccess accessCopy(AlterMirror.CopyAccess stored) {
+        return new MirrorChange.CopyAccess(
+                stored.getMirror(),
+                scope(stored.getScope()),
+                new MetadataCommand.AlterAccess(
+                        AccessItems.entries(stored.getChange().getPutList()),
+                        AccessItems.entries(stored.getChange().getRemoveList())),
+                List.copyOf(stored.getSeenList()),
+                List.copyOf(stored.getGoneList()));
+    }
+
+    private static StoredAccessScope scope(FollowedAccess.Scope scope) {
+        return scope == FollowedAccess.Scope.NONE
+                ? StoredAccessScope.STORED_ACCESS_SCOPE_UNSPECIFIED
+                : StoredAccessScope.valueOf("STORED_ACCESS_SCOPE_" + scope);
+    }
+
+    private static FollowedAccess.Scope scope(StoredAccessScope stored) {
+        return stored == StoredAccessScope.STORED_ACCESS_SCOPE_UNSPECIFIED
+                ? FollowedAccess.Scope.NONE
+                : FollowedAccess.Scope.valueOf(stored.name().replace("STORED_ACCESS_SCOPE_", ""));
+    }
+
+    private static List<StoredCopyTime> times(SortedMap<Integer, Long> times) {
+        return times.entrySet().stream()
+                .map(time -> StoredCopyTime.newBuilder()
+                        .setPartition(time.getKey())
+                        .setWallMs(time.getValue())
+                        .build())
+                .toList();
+    }
+
+    private static SortedMap<Integer, Long> times(List<StoredCopyTime> stored) {
+        SortedMap<Integer, Long> times = new TreeMap<>();
+        stored.forEach(time -> times.put(time.getPartition(), time.getWallMs()));
+        return times;
     }
 
     private static StoredCopyFailure failure(int partition, String reason) {

@@ -198,7 +198,7 @@ public final class RecordCodec {
                 .setWantedReplicaCount(topic.growth().wantedReplicaCount())
                 .addAllAdditions(TopicCodec.additions(topic.growth()))
                 .setRestoredEpoch(topic.restoredEpoch())
-                .addAllOffsetGaps(TopicCodec.offsetGaps(topic.growth()))
+                .addAllOffsetGaps(TopicCodec.offsetGaps(topic.growth().offsetGaps()))
                 .setRestoredMs(topic.restoredMs())
                 .build();
     }

@@ -133,8 +133,8 @@ final class TopicCodec {
                         .toList());
     }
 
-    static List<StoredRecord.Topic.Gaps> offsetGaps(TopicGrowth growth) {
-        return growth.offsetGaps().stream()
+    static List<StoredRecord.Topic.Gaps> offsetGaps(List<OffsetGaps> ofPartitions) {
+        return ofPartitions.stream()
                 .map(gaps -> StoredRecord.Topic.Gaps.newBuilder()
                         .addAllBounds(gaps.bounds())
                         .build())

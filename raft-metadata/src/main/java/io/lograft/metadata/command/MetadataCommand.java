@@ -318,9 +318,11 @@ public sealed interface MetadataCommand {
     record AlterMirror(MirrorChange change) implements MetadataCommand {
         @Override
         public int neededVersion() {
-            return change instanceof MirrorChange.OfProgress
-                    ? MetadataVersion.STORED_PROCEDURES
-                    : MetadataVersion.KAFKA_PARITY;
+            return switch (change) {
+                case MirrorChange.OfStandby any -> MetadataVersion.BROKER_HEALTH;
+                case MirrorChange.OfProgress any -> MetadataVersion.STORED_PROCEDURES;
+                default -> MetadataVersion.KAFKA_PARITY;
+            };
         }
     }
 

@@ -51,4 +51,13 @@ public record Mirror(
     public Mirror in(State other) {
         return new Mirror(name, source, selection, throttleBytesPerSecond, keepsRecords, other);
     }
+
+    public Mirror throttledTo(long bytesPerSecond) {
+        return new Mirror(name, source, selection, bytesPerSecond, keepsRecords, state);
+    }
+
+    /** A value that stays equal for as long as this mirror exists. */
+    public Mirror identity() {
+        return in(State.RUNNING).throttledTo(0);
+    }
 }

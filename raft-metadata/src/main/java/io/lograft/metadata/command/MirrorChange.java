@@ -1,5 +1,6 @@
 package io.lograft.metadata.command;
 
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.List;
@@ -51,13 +52,19 @@ public sealed interface MirrorChange {
      */
     record TakeStep(String mirror, long replacedAttempt, MirrorProgress.Attempt attempt) implements OfProgress {}
 
-    /** Makes all topics of an attempt that is at {@code STOPPING} writable, and removes the attempt. */
+    /**
+     * Makes all topics of an attempt that is at {@code STOPPING} writable, and removes the attempt. After a failover, their
+     * offsets jump.
+     *
+     * @param sourceEnds of the topics that are so far behind that the jump must begin at the source's last known ends
+     */
     record Complete(
             String mirror,
             long attempt,
             TopicLink.State state,
             SortedMap<TopicId, List<Long>> endOffsets,
-            boolean endsMirror)
+            boolean endsMirror,
+            SortedMap<TopicId, List<Long>> sourceEnds)
             implements OfProgress {}
 
     /** Removes an attempt whose changes at the source are undone. */
@@ -65,4 +72,28 @@ public sealed interface MirrorChange {
 
     /** Replaces {@link MirrorProgress#groupsAtRisk}. */
     record NameGroupsAtRisk(String mirror, SortedMap<String, List<String>> groups) implements OfProgress {}
+
+    /** A change that needs {@link MetadataVersion#BROKER_HEALTH}. */
+    sealed interface OfStandby extends MirrorChange {}
+
+    /** 0 removes the limit. */
+    record SetThrottle(String mirror, long bytesPerSecond) implements OfStandby {}
+
+    /** Chooses which ACLs and users are copied from now on. Those that were copied stay. */
+    record FollowAccess(String mirror, FollowedAccess.Scope scope) implements OfStandby {}
+
+    /** Changes ACLs and users together with {@link FollowedAccess#seen}, if the mirror runs and still has this scope. */
+    record CopyAccess(
+            String mirror,
+            FollowedAccess.Scope scope,
+            MetadataCommand.AlterAccess change,
+            List<Long> seen,
+            List<Long> gone)
+            implements OfStandby {}
+
+    /** A leader renews {@link TopicLink.Findings#caughtUpAtMs} for its partitions. */
+    record CaughtUp(TopicId topic, SortedMap<Integer, Long> wallMs) implements OfStandby {}
+
+    /** Gives a mirrored topic the gaps of its source's partitions, so that a later failover jumps past them. */
+    record CopyGaps(TopicId topic, List<OffsetGaps> gaps) implements OfStandby {}
 }

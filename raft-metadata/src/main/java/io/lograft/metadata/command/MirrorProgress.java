@@ -15,7 +15,8 @@ import java.util.TreeSet;
  * @param attempt the promotion or failover that has neither completed nor been undone
  * @param groupsAtRisk the groups that could skip records after a failover, each with the topics that it reads
  */
-public record MirrorProgress(String mirror, Optional<Attempt> attempt, SortedMap<String, List<String>> groupsAtRisk) {
+public record MirrorProgress(
+        String mirror, Optional<Attempt> attempt, SortedMap<String, List<String>> groupsAtRisk, FollowedAccess access) {
     /** The id of no attempt. */
     public static final long NO_ATTEMPT = 0;
 
@@ -48,7 +49,7 @@ public record MirrorProgress(String mirror, Optional<Attempt> attempt, SortedMap
 
     /** The progress of a mirror that has stored none. */
     public static MirrorProgress none(String mirror) {
-        return new MirrorProgress(mirror, Optional.empty(), new TreeMap<>());
+        return new MirrorProgress(mirror, Optional.empty(), new TreeMap<>(), FollowedAccess.NONE);
     }
 
     public long attemptId() {
@@ -61,6 +62,10 @@ public record MirrorProgress(String mirror, Optional<Attempt> attempt, SortedMap
     }
 
     public MirrorProgress with(Optional<Attempt> other) {
-        return new MirrorProgress(mirror, other, groupsAtRisk);
+        return new MirrorProgress(mirror, other, groupsAtRisk, access);
+    }
+
+    public MirrorProgress with(FollowedAccess other) {
+        return new MirrorProgress(mirror, attempt, groupsAtRisk, other);
     }
 }

@@ -5,6 +5,7 @@ import io.lograft.model.TopicId;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -58,13 +59,27 @@ public record TopicLink(
      *
      * @param failures why a partition is not copied any further
      * @param gaps the last gap of a partition
+     * @param caughtUpAtMs a wall time at which the copy of a compacted partition had all records of its source
      */
-    public record Findings(SortedMap<Integer, String> failures, SortedMap<Integer, Gap> gaps) {
-        public static final Findings NONE = new Findings(new TreeMap<>(), new TreeMap<>());
+    public record Findings(
+            SortedMap<Integer, String> failures, SortedMap<Integer, Gap> gaps, SortedMap<Integer, Long> caughtUpAtMs) {
+        public static final Findings NONE = new Findings(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
 
         public Findings {
             failures = Collections.unmodifiableSortedMap(new TreeMap<>(failures));
             gaps = Collections.unmodifiableSortedMap(new TreeMap<>(gaps));
+            caughtUpAtMs = Collections.unmodifiableSortedMap(new TreeMap<>(caughtUpAtMs));
+        }
+
+        public Findings withFailures(SortedMap<Integer, String> others) {
+            return new Findings(others, gaps, caughtUpAtMs);
+        }
+
+        /** A time never goes back, because the report of a former leader may arrive late. */
+        public Findings caughtUp(Map<Integer, Long> wallMs) {
+            SortedMap<Integer, Long> latest = new TreeMap<>(caughtUpAtMs);
+            wallMs.forEach((partition, time) -> latest.merge(partition, time, Math::max));
+            return new Findings(failures, gaps, latest);
         }
     }
 

@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -40,7 +39,8 @@ final class ChangeOverRules {
             case MirrorChange.NameGroupsAtRisk named ->
                 mirror.state() == Mirror.State.ENDED
                         ? NOTHING_TO_DO
-                        : store(new MirrorProgress(mirror.name(), progress.attempt(), named.groups()));
+                        : store(new MirrorProgress(
+                                mirror.name(), progress.attempt(), named.groups(), progress.access()));
         };
     }
 
@@ -85,6 +85,13 @@ final class ChangeOverRules {
             if (!advanced.reply().isOk()) {
                 return advanced;
             }
+            if (change.state() == TopicLink.State.FAILED_OVER) {
+                records.addAll(OffsetJumps.afterEnds(
+                        image,
+                        image.topic(topic.getKey()).orElseThrow(),
+                        topic.getValue(),
+                        change.sourceEnds().getOrDefault(topic.getKey(), topic.getValue())));
+            }
             records.addAll(advanced.records());
             stillFrozen.remove(image.topic(topic.getKey()).orElseThrow().name());
         }
@@ -99,7 +106,7 @@ final class ChangeOverRules {
             records.addAll(ended.records());
             if (change.state() == TopicLink.State.PROMOTED
                     && !change.endOffsets().isEmpty()) {
-                after = new MirrorProgress(mirror.name(), Optional.empty(), new TreeMap<>());
+                after = MirrorProgress.none(mirror.name());
             }
         } else if (!stillFrozen.isEmpty()) {
             // An earlier attempt has frozen topics that stay mirrored.

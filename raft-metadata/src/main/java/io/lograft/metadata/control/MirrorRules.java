@@ -1,10 +1,13 @@
 package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
+import io.lograft.metadata.command.MirrorProgress;
+import io.lograft.metadata.command.TopicGrowth;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
@@ -13,10 +16,12 @@ import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -53,6 +58,20 @@ public final class MirrorRules {
                 ofLink(image, partition.topic(), link -> skip(link, partition.partition(), gap));
             case MirrorChange.OfProgress step ->
                 ofMirror(image, step.mirror(), mirror -> ChangeOverRules.decide(image, mirror, step));
+            case MirrorChange.SetThrottle(String name, long rate) ->
+                ofMirror(image, name, mirror -> throttle(mirror, rate));
+            case MirrorChange.FollowAccess(String name, FollowedAccess.Scope scope) ->
+                ofMirror(image, name, mirror -> followAccess(image, mirror, scope));
+            case MirrorChange.CopyAccess copy ->
+                ofMirror(image, copy.mirror(), mirror -> copyAccess(image, mirror, copy));
+            case MirrorChange.CopyGaps copy -> ofLink(image, copy.topic(), link -> copyGaps(image, link, copy.gaps()));
+            case MirrorChange.CaughtUp report ->
+                ofLink(
+                        image,
+                        report.topic(),
+                        link -> link.isReadOnly()
+                                ? put(link.with(link.findings().caughtUp(report.wallMs())))
+                                : NOTHING_TO_DO);
         };
     }
 
@@ -128,8 +147,7 @@ public final class MirrorRules {
             return stillCopies(image, mirror);
         }
         if (mirror.state() == Mirror.State.ENDED && state != Mirror.State.ENDED) {
-            return Decision.refused(
-                    ErrorCode.INVALID_REQUEST, "mirror " + mirror.name() + " has ended; create a new one");
+            return hasEnded(mirror);
         }
         List<MetadataRecord> records = new ArrayList<>();
         if (mirror.state() != state) {
@@ -137,12 +155,50 @@ public final class MirrorRules {
         }
         for (TopicLink link : image.mirrors().linksOf(mirror.name())) {
             TopicLink retried = link.in(TopicLink.State.MIRRORING, List.of())
-                    .with(new TopicLink.Findings(
-                            new TreeMap<>(), link.findings().gaps()));
+                    .with(link.findings().withFailures(new TreeMap<>()));
             if (state == Mirror.State.RUNNING && link.isReadOnly() && !retried.equals(link)) {
                 records.add(new MetadataRecord.LinkRecord(retried));
             }
         }
+        return done(records);
+    }
+
+    private static Decision hasEnded(Mirror mirror) {
+        return Decision.refused(ErrorCode.INVALID_REQUEST, "mirror " + mirror.name() + " has ended; create a new one");
+    }
+
+    private static Decision throttle(Mirror mirror, long bytesPerSecond) {
+        if (bytesPerSecond < 0) {
+            return Decision.refused(ErrorCode.INVALID_REQUEST, "the throttle must not be negative");
+        }
+        return mirror.state() == Mirror.State.ENDED
+                ? hasEnded(mirror)
+                : done(List.of(new MetadataRecord.MirrorRecord(mirror.throttledTo(bytesPerSecond))));
+    }
+
+    private static Decision followAccess(ClusterImage image, Mirror mirror, FollowedAccess.Scope scope) {
+        MirrorProgress progress = image.mirrors().progress(mirror.name());
+        return mirror.state() == Mirror.State.ENDED
+                ? hasEnded(mirror)
+                : done(List.of(new MetadataRecord.MirrorProgressRecord(
+                        progress.with(progress.access().in(scope)))));
+    }
+
+    private static Decision copyAccess(ClusterImage image, Mirror mirror, MirrorChange.CopyAccess copy) {
+        MirrorProgress progress = image.mirrors().progress(mirror.name());
+        if (mirror.state() != Mirror.State.RUNNING || progress.access().scope() != copy.scope()) {
+            return Decision.refused(
+                    ErrorCode.INVALID_REQUEST, "mirror " + mirror.name() + " no longer copies these ACLs and users");
+        }
+        Decision changed = AccessChange.decide(image, copy.change());
+        if (!changed.reply().isOk()) {
+            return changed;
+        }
+        NavigableSet<Long> seen = new TreeSet<>(progress.access().seen());
+        copy.gone().forEach(seen::remove);
+        seen.addAll(copy.seen());
+        List<MetadataRecord> records = new ArrayList<>(changed.records());
+        records.add(new MetadataRecord.MirrorProgressRecord(progress.with(new FollowedAccess(copy.scope(), seen))));
         return done(records);
     }
 
@@ -248,18 +304,26 @@ public final class MirrorRules {
                                 + Amount.of(topic.partitions().size(), "partition") + " now");
     }
 
+    private static Decision copyGaps(ClusterImage image, TopicLink link, List<OffsetGaps> gaps) {
+        TopicImage topic = image.topic(link.topic()).orElseThrow();
+        TopicGrowth growth =
+                topic.growth().withGaps(Math.min(gaps.size(), topic.partitions().size()), gaps::get);
+        return link.isReadOnly() ? done(List.of(topic.withGrowth(growth).toRecord())) : NOTHING_TO_DO;
+    }
+
     private static Decision fail(TopicLink link, int partition, String reason) {
         SortedMap<Integer, String> failures = new TreeMap<>(link.findings().failures());
         return !link.isReadOnly() || failures.putIfAbsent(partition, reason) != null
                 ? NOTHING_TO_DO
-                : put(link.with(new TopicLink.Findings(failures, link.findings().gaps())));
+                : put(link.with(link.findings().withFailures(failures)));
     }
 
     private static Decision skip(TopicLink link, int partition, TopicLink.Gap gap) {
         SortedMap<Integer, TopicLink.Gap> gaps = new TreeMap<>(link.findings().gaps());
         return gap.equals(gaps.put(partition, gap))
                 ? NOTHING_TO_DO
-                : put(link.with(new TopicLink.Findings(link.findings().failures(), gaps)));
+                : put(link.with(new TopicLink.Findings(
+                        link.findings().failures(), gaps, link.findings().caughtUpAtMs())));
     }
 
     private static Decision ofMirror(ClusterImage image, String name, Function<Mirror, Decision> decide) {

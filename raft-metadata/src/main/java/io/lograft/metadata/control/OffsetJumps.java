@@ -42,14 +42,17 @@ public final class OffsetJumps {
      * The records that let a running topic jump from the ends of its partitions. Each leader begins a new epoch, and skips
      * its gap before that. So they must come before the record that makes the topic writable.
      */
-    static List<MetadataRecord> afterEnds(ClusterImage image, TopicImage topic, List<Long> endOffsets) {
+    static List<MetadataRecord> afterEnds(
+            ClusterImage image, TopicImage topic, List<Long> endOffsets, List<Long> reachedOffsets) {
         if (!arePossibleIn(image)) {
             return List.of();
         }
         TopicGrowth growth = topic.growth()
                 .withGaps(
                         endOffsets.size(),
-                        partition -> topic.growth().gapsOf(partition).after(endOffsets.get(partition), 0, 1));
+                        partition -> topic.growth()
+                                .gapsOf(partition)
+                                .after(endOffsets.get(partition), reachedOffsets.get(partition), 1));
         List<MetadataRecord> records =
                 new ArrayList<>(List.of(topic.withGrowth(growth).toRecord()));
         for (PartitionImage partition : topic.partitions()) {

@@ -19,6 +19,7 @@ import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.DirectoryAssignment;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.ElectionKind;
+import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.HandOverRequest;
 import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.command.IsrProposal;
@@ -86,7 +87,8 @@ final class CodecGoldenTest {
             "old",
             Optional.of(new MirrorProgress.Attempt(
                     7, 2, MirrorProgress.Step.FREEZING, List.of(TOPIC), new TreeSet<>(List.of("orders")))),
-            new TreeMap<>(Map.of("billing", List.of("orders"))));
+            new TreeMap<>(Map.of("billing", List.of("orders"))),
+            FollowedAccess.NONE);
     private static final PartitionId PARTITION = new PartitionId(TOPIC, 3);
     private static final DirectoryId DIRECTORY = new DirectoryId(new UUID(1, 2));
     private static final BrokerAddress ADDRESS = new BrokerAddress("broker-1", 7400, "broker-1:7401");
@@ -347,7 +349,12 @@ final class CodecGoldenTest {
                 new MetadataCommand.AlterMirror(
                         new MirrorChange.TakeStep("old", 6, PROGRESS.attempt().orElseThrow())),
                 new MetadataCommand.AlterMirror(new MirrorChange.Complete(
-                        "old", 7, TopicLink.State.PROMOTED, new TreeMap<>(Map.of(TOPIC, List.of(5L, 9L))), true)),
+                        "old",
+                        7,
+                        TopicLink.State.PROMOTED,
+                        new TreeMap<>(Map.of(TOPIC, List.of(5L, 9L))),
+                        true,
+                        new TreeMap<>())),
                 new MetadataCommand.AlterMirror(new MirrorChange.Undone("old", 7)),
                 new MetadataCommand.AlterMirror(new MirrorChange.NameGroupsAtRisk("old", PROGRESS.groupsAtRisk())));
     }
@@ -407,7 +414,9 @@ final class CodecGoldenTest {
                         TopicLink.State.FAILED_OVER,
                         List.of(5L, 1L << 40),
                         new TopicLink.Findings(
-                                new TreeMap<>(Map.of(1, "lost")), new TreeMap<>(Map.of(0, new TopicLink.Gap(2, 4)))))),
+                                new TreeMap<>(Map.of(1, "lost")),
+                                new TreeMap<>(Map.of(0, new TopicLink.Gap(2, 4))),
+                                new TreeMap<>()))),
                 new MetadataRecord.RemoveLinkRecord(TOPIC));
     }
 

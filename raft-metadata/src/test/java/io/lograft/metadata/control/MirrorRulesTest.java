@@ -2,22 +2,26 @@ package io.lograft.metadata.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.access.BlockedUser;
 import io.lograft.metadata.codec.CommandCodec;
 import io.lograft.metadata.codec.RecordCodec;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
+import io.lograft.metadata.command.MirrorProgress;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.List;
@@ -169,6 +173,74 @@ class MirrorRulesTest {
         assertThat(image.mirrors().link(ORDERS)).isEmpty();
         assertThat(submit(new MirrorChange.LinkNew(LINK, topic(Map.of()))).isOk())
                 .isFalse();
+    }
+
+    @Test
+    void theThrottleChangesUntilTheMirrorEnds() {
+        accept(new MirrorChange.SetThrottle("old", 7));
+        assertThat(submit(new MirrorChange.SetThrottle("old", -1)).message()).contains("negative");
+        accept(new MirrorChange.Switch("old", Mirror.State.ENDED));
+
+        assertThat(submit(new MirrorChange.SetThrottle("old", 8)).message()).contains("has ended");
+        assertThat(image.mirrors().named("old").orElseThrow().throttleBytesPerSecond())
+                .isEqualTo(7);
+    }
+
+    @Test
+    void theTimeOfACompleteCopyOutlastsAResumeAndALateReport() {
+        accept(new MirrorChange.LinkNew(LINK, topic(Map.of())));
+        accept(new MirrorChange.CaughtUp(ORDERS, new TreeMap<>(Map.of(0, 50L))));
+        accept(new MirrorChange.CaughtUp(ORDERS, new TreeMap<>(Map.of(0, 40L, 1, 40L))));
+        accept(new MirrorChange.Fail(new PartitionId(ORDERS, 0), "lost"));
+        accept(new MirrorChange.Switch("old", Mirror.State.RUNNING));
+
+        assertThat(findings().caughtUpAtMs()).isEqualTo(Map.of(0, 50L, 1, 40L));
+    }
+
+    @Test
+    void usersAreCopiedOnlyWhileTheMirrorFollowsThem() {
+        BlockedUser block = new BlockedUser("eve");
+        MirrorChange copy = new MirrorChange.CopyAccess(
+                "old",
+                FollowedAccess.Scope.USERS,
+                new MetadataCommand.AlterAccess(List.of(block), List.of()),
+                List.of(5L),
+                List.of(6L));
+        assertThat(submit(copy).message()).contains("no longer copies");
+
+        accept(new MirrorChange.FollowAccess("old", FollowedAccess.Scope.USERS));
+        accept(copy);
+        assertThat(image.access().values()).containsExactly(block);
+
+        accept(new MirrorChange.Switch("old", Mirror.State.ENDED));
+        assertThat(submit(copy).message()).contains("no longer copies");
+    }
+
+    @Test
+    void aFailoverJumpsPastTheGapsAndTheLastKnownEndOfItsSource() {
+        long step = OffsetGaps.STEP;
+        accept(new MirrorChange.LinkNew(LINK, topic(Map.of())));
+        MirrorChange gaps = new MirrorChange.CopyGaps(ORDERS, List.of(new OffsetGaps(List.of(9L, 2 * step))));
+        accept(gaps);
+        accept(new MirrorChange.TakeStep(
+                "old",
+                0,
+                new MirrorProgress.Attempt(7, 1, MirrorProgress.Step.STOPPING, List.of(ORDERS), new TreeSet<>())));
+        MirrorChange complete = new MirrorChange.Complete(
+                "old",
+                7,
+                TopicLink.State.FAILED_OVER,
+                new TreeMap<>(Map.of(ORDERS, List.of(5L, 6L))),
+                true,
+                new TreeMap<>(Map.of(ORDERS, List.of(-1L, 5 * step))));
+
+        accept(complete);
+        accept(complete);
+        accept(gaps);
+
+        assertThat(image.topic(ORDERS).orElseThrow().growth().offsetGaps())
+                .extracting(OffsetGaps::bounds)
+                .containsExactly(List.of(5L, 4 * step), List.of(6L, 7 * step));
     }
 
     private TopicLink.Findings findings() {

@@ -251,7 +251,7 @@ public final class BrokerNode implements AutoCloseable {
         Backups backups = restores.startBackups(metrics);
         storageService = new StorageInspection(remote, config.remote(), member, systemThreads)
                 .service(sharedServices.state(), sharedServices.replicas(), backups, fatal);
-        mirrors = NodeMirrors.of(serviceParts, sharedServices, schemas.store(), fatal);
+        mirrors = NodeMirrors.of(serviceParts, sharedServices, schemas.store(), security.gatekeeper(), fatal);
         balance = new NodeBalance(serviceParts, systemThreads.loop("balancer", Clock.SYSTEM));
         insight = new NodeInsight(serviceParts, sharedServices, security, metrics, fatal);
         console = new ConsoleHandler(

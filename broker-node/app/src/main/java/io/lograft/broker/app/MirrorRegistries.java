@@ -7,10 +7,13 @@ import io.lograft.broker.mirror.MirrorException;
 import io.lograft.broker.mirror.runtime.SourceSchemas;
 import io.lograft.broker.schema.copy.ForeignRegistry;
 import io.lograft.broker.schema.copy.MirroredRegistry;
+import io.lograft.broker.schema.registry.RegistryException;
+import io.lograft.broker.schema.registry.SchemaIdJump;
 import io.lograft.broker.schema.store.SchemaStore;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.OperationsSettingTable;
+import io.lograft.model.ErrorCode;
 import io.lograft.record.RecordBatch;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -123,6 +126,20 @@ final class MirrorRegistries {
             return start(() -> {
                 mirrored.copyFor(topic, batches);
                 return null;
+            });
+        }
+
+        @Override
+        public CompletableFuture<Void> skipIds(int jumpCount) {
+            return start(() -> {
+                try {
+                    var unused = store.change(SchemaIdJump.after(store.current(), jumpCount)::decide);
+                    return null;
+                } catch (RegistryException refused) {
+                    throw new MirrorException(
+                            ErrorCode.UNAVAILABLE,
+                            "the source's schema ids cannot be skipped: " + refused.getMessage());
+                }
             });
         }
 

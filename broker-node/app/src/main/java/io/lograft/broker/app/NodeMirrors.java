@@ -1,10 +1,12 @@
 package io.lograft.broker.app;
 
 import io.grpc.BindableService;
+import io.lograft.broker.access.Gatekeeper;
 import io.lograft.broker.api.mirror.MirrorServiceApi;
 import io.lograft.broker.app.config.MirrorConfig;
 import io.lograft.broker.app.services.NodeServices;
 import io.lograft.broker.app.services.SharedServices;
+import io.lograft.broker.budget.MemoryUse;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.ThreadPerTask;
 import io.lograft.broker.kafka.source.KafkaSourceCluster;
@@ -18,33 +20,41 @@ import java.util.function.Consumer;
 
 /** Joins a broker's mirrors to its other parts. */
 record NodeMirrors(MirrorRuntime runtime, BindableService service) {
+    private static final long FETCH_BYTES_MIN = 16L << 20;
 
     /** To be called before the session starts. */
     static NodeMirrors of(
-            NodeServices.Parts parts, SharedServices shared, SchemaStore schemas, Consumer<Throwable> fatal) {
+            NodeServices.Parts parts,
+            SharedServices shared,
+            SchemaStore schemas,
+            Gatekeeper gatekeeper,
+            Consumer<Throwable> fatal) {
         MirrorConfig config = parts.config().mirrors();
         MirrorFiles files = new MirrorFiles(config.directory());
         MirrorRegistries registries = new MirrorRegistries(files, schemas, new ThreadPerTask("mirror-schemas", fatal));
+        AccessChanges access = new AccessChanges(parts.session()::submit);
         MirrorRuntime runtime = MirrorRuntime.onThreads(
                 new MirrorContext(
                         shared.state(),
                         parts.topicCommands(),
                         parts.registry(),
                         shared.reader().source(),
-                        new GrpcMirrorPeers(shared.groups(), parts.peers()),
+                        new GrpcMirrorPeers(shared.groups(), shared.queues(), parts.peers()),
                         parts.peers(),
                         source -> new KafkaSourceCluster(source, files.read(source)),
                         registries::of,
+                        new AuditedMirrorAccess(gatekeeper, access),
                         new MirrorContext.Settings(
                                 parts.config().topics(),
                                 parts.config().remote().newTopicSettings(),
                                 config.topicsInterval(),
-                                config.offsetsInterval()),
+                                config.offsetsInterval(),
+                                FETCH_BYTES_MIN + MemoryUse.MIRRORS.bytesOfThisProcess()),
                         Clock.SYSTEM,
                         new SecureRandom()::nextLong),
                 fatal);
         parts.session().addListener((before, now, records) -> registries.forgetEnded(now));
         parts.session().addListener((before, now, records) -> runtime.follow(now));
-        return new NodeMirrors(runtime, new MirrorServiceApi(runtime, new AccessChanges(parts.session()::submit)));
+        return new NodeMirrors(runtime, new MirrorServiceApi(runtime, access));
     }
 }

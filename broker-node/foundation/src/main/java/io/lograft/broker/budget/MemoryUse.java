@@ -13,17 +13,19 @@ public enum MemoryUse {
     /** One user's share takes the 24 MiB of requests that a quota may hold back and then release at once. */
     QUEUED_REQUESTS(Area.HEAP, 36, 8),
     OPEN_CALLS(Area.HEAP, 12, 5),
-    KAFKA_REQUESTS(Area.HEAP, 52, 16),
+    KAFKA_REQUESTS(Area.HEAP, 52, 12),
     PRODUCE_APPENDED(Area.HEAP, 10, 4),
     PRODUCE_WAITING(Area.HEAP, 16, 10),
     LOG_TAILS(Area.HEAP, 4, 11),
     /** The smallest heap has nothing left for them, so there queues take their minimum from the broker's own part. */
     QUEUES(Area.HEAP, 0, 9),
-    /** Like queues, the two uses of remote storage have a minimum outside this table. */
+    /** Like queues, mirrors and the two uses of remote storage have a minimum outside this table. */
     REMOTE_CACHE(Area.HEAP, 0, 5),
     REMOTE_UPLOADS(Area.HEAP, 0, 5),
+    MIRRORS(Area.HEAP, 0, 4),
     /** The parsed schemas of topics with validation. They have a minimum outside this table too. */
     PARSED_SCHEMAS(Area.HEAP, 0, 3),
+
     HTTP_RESPONSES(Area.HEAP, 2, 1),
 
     /** One user's share takes a record of 64 MiB. */

@@ -368,6 +368,13 @@ public enum Metric {
             "lograft_mirror_lag_records",
             "Offsets that the source had when it last answered, and that the partitions which this broker leads lack.",
             "mirror"),
+    MIRROR_SYNC_AGE(
+            Section.MIRRORS,
+            Type.GAUGE,
+            "lograft_mirror_sync_age_seconds",
+            "The age of what a running mirror copies besides records. The part is offsets (of groups and queues), topics, or access. One broker reports it.",
+            "mirror",
+            "part"),
     MIRROR_FAILURES(
             Section.MIRRORS,
             Type.GAUGE,

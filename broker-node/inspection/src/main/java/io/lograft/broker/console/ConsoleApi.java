@@ -89,6 +89,9 @@ final class ConsoleApi {
         view("mirrors", MirrorPages.MirrorList.class, visit -> new MirrorPages(visit).list());
         view("mirror", MirrorPages.MirrorPage.class, visit -> new MirrorPages(visit).mirror());
         change("pause-mirror", visit -> new MirrorActions(visit).pause());
+        change(
+                "throttle-mirror",
+                visit -> new MirrorActions(visit).throttle(visit.query().number("throttle")));
         change("resume-mirror", visit -> new MirrorActions(visit).resume());
         change("promote-mirror", MirrorJson.MirrorEnding.class, visit -> new MirrorActions(visit).promote());
         change("fail-over-mirror", MirrorJson.MirrorEnding.class, visit -> new MirrorActions(visit).failOver());

@@ -15,6 +15,10 @@ record MirrorActions(MirrorAdmin mirrors, String mirror) {
         mirrors.pause(mirror);
     }
 
+    void throttle(long bytesPerSecond) {
+        mirrors.throttle(mirror, bytesPerSecond);
+    }
+
     void resume() {
         mirrors.resume(mirror);
     }

@@ -22,6 +22,7 @@ public final class MirrorJson {
             List<String> groupPatterns,
             long throttleBytesPerSecond,
             boolean keep,
+            String access,
             long topicCount,
             int partitionCount,
             long failedPartitionCount,
@@ -67,6 +68,7 @@ public final class MirrorJson {
                 options.groups(),
                 options.throttleBytesPerSecond(),
                 options.features().contains(NewMirror.Feature.KEEP),
+                access(mirror),
                 topicCount(mirror),
                 mirror.partitions().size(),
                 failedCount(mirror),
@@ -75,6 +77,14 @@ public final class MirrorJson {
                 mirror.groupCount(),
                 mirror.offsetsAge(),
                 mirror.notes());
+    }
+
+    /** As {@code mirror alter --access} names it. */
+    public static String access(MirrorDescription mirror) {
+        if (mirror.options().features().contains(NewMirror.Feature.USERS)) {
+            return "users";
+        }
+        return mirror.options().features().contains(NewMirror.Feature.ACLS) ? "acls" : "none";
     }
 
     public static long topicCount(MirrorDescription mirror) {

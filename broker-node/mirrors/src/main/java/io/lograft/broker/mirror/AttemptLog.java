@@ -45,9 +45,13 @@ record AttemptLog(String mirror, long id, int broker, boolean isStored) {
                 .toList());
     }
 
-    ChangeOverEffect.Submit complete(TopicLink.State state, SortedMap<TopicId, List<Long>> ends, boolean endsMirror) {
+    ChangeOverEffect.Submit complete(
+            TopicLink.State state,
+            SortedMap<TopicId, List<Long>> ends,
+            boolean endsMirror,
+            SortedMap<TopicId, List<Long>> sourceEnds) {
         if (isStored) {
-            return submit(new MirrorChange.Complete(mirror, id, state, ends, endsMirror));
+            return submit(new MirrorChange.Complete(mirror, id, state, ends, endsMirror, sourceEnds));
         }
         List<MirrorChange> changes = new ArrayList<>();
         ends.forEach((topic, offsets) -> changes.add(new MirrorChange.Advance(topic, state, offsets)));

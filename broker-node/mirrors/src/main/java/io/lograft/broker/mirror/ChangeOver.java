@@ -1,15 +1,18 @@
 package io.lograft.broker.mirror;
 
 import io.lograft.broker.mirror.ChangeOverEvent.Access;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorProgress.Step;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.control.MirrorRules;
+import io.lograft.metadata.control.OffsetJumps;
 import io.lograft.metadata.control.TopicRules;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Amount;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -20,10 +23,12 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.ToLongFunction;
 
 /**
  * Decides how mirrored topics become writable, by a promotion or a failover. A promotion passes through all phases of
- * {@link Phase} in their order. A failover has only those that need no source: STOP, SETTLE, COMPLETE and SPREAD.
+ * {@link Phase} in their order, but for SKIP_IDS. A failover has only those that need no source: STOP, SETTLE, SKIP_IDS,
+ * COMPLETE and SPREAD.
  *
  * <p>Each change is stored before it is made, and COMPLETE is one entry of the metadata log. So if the broker dies,
  * either all topics are writable, or the metadata hold all that {@link ChangeOverUndo} needs. An obstacle or trouble
@@ -78,6 +83,8 @@ public final class ChangeOver implements ChangeOverCore {
         RECHECK_TOPICS,
         RECHECK_FREEZE,
         RECHECK_ENDS,
+        /** Skips the schema ids that the source may have given, before this cluster gives any. */
+        SKIP_IDS,
         COMPLETE,
         /** Waits a moment until the leaders know, because Kafka's producers do not retry a refusal. */
         SPREAD
@@ -193,7 +200,9 @@ public final class ChangeOver implements ChangeOverCore {
             case WATCH, RECHECK_ENDS -> new ChangeOverEffect.ReadEnds(names);
             case STOP -> step(Step.STOPPING, image);
             case COPY_OFFSETS -> new ChangeOverEffect.CopyOffsets(names);
-            case COMPLETE -> log.complete(request.goal(), ends(), endsMirror());
+            case SKIP_IDS -> new ChangeOverEffect.SkipSchemaIds(1 + jumpsOfSource(image));
+            case COMPLETE ->
+                log.complete(request.goal(), byTopic(CopyReport::endOffset), endsMirror(), farSourceEnds(image));
         };
     }
 
@@ -207,6 +216,7 @@ public final class ChangeOver implements ChangeOverCore {
         return switch (event) {
             case ChangeOverEvent.Failed(MirrorException trouble) -> troubled(trouble, nowMs);
             case ChangeOverEvent.TopicsSynced synced -> synced(synced, image);
+            case ChangeOverEvent.Done done when phase == Phase.SKIP_IDS -> complete(image, nowMs);
             case ChangeOverEvent.Done done -> stored(image, nowMs);
             case ChangeOverEvent.Surveyed survey -> surveyed(survey, image, nowMs);
             case ChangeOverEvent.AccessRead read when phase == Phase.INSPECT -> inspected(read, image);
@@ -312,6 +322,9 @@ public final class ChangeOver implements ChangeOverCore {
             return unless(standstill.notReached(copies), Phase.STOP, image, nowMs);
         }
         Optional<String> obstacle = notStopped(survey);
+        if (jumps(image) && !mirror.source().registryUrl().isEmpty()) {
+            return unless(obstacle, Phase.SKIP_IDS, image, nowMs);
+        }
         boolean needsSource = !request.isFailover() && mirror.state() == Mirror.State.RUNNING;
         return obstacle.isPresent() || needsSource
                 ? unless(obstacle, Phase.COPY_OFFSETS, image, nowMs)
@@ -370,6 +383,11 @@ public final class ChangeOver implements ChangeOverCore {
         if (request.isFailover() && !topics.isEmpty()) {
             notes.add("the source was not asked. What it accepted after the end offsets is missing here, and a"
                     + " transaction may be here only in part");
+            notes.add(
+                    jumps(image)
+                            ? "new records get offsets far above the end offsets, so no offset of the source is used again"
+                            : "below metadata version " + MetadataVersion.BROKER_HEALTH
+                                    + ", the offsets and schema ids of the missing records are used again");
         }
         // A promotion is expected to leave its own topics read-only. The rest stays only if the mirror ends.
         List<String> left = image.mirrors().progress(mirror.name()).frozen().stream()
@@ -382,10 +400,35 @@ public final class ChangeOver implements ChangeOverCore {
         return ask(Phase.COMPLETE, image);
     }
 
-    private SortedMap<TopicId, List<Long>> ends() {
+    private boolean jumps(ClusterImage image) {
+        return request.isFailover() && OffsetJumps.arePossibleIn(image);
+    }
+
+    /** The source's schema ids have jumped with its offsets, and no schema from after that need have been copied. */
+    private int jumpsOfSource(ClusterImage image) {
+        return topics.values().stream()
+                .flatMap(id -> image.topic(id).stream())
+                .mapToInt(topic -> topic.growth().gapsOf(0).bounds().size() / 2)
+                .max()
+                .orElse(0);
+    }
+
+    /** The topics whose jump would be the same are left out, which keeps the command small. */
+    private SortedMap<TopicId, List<Long>> farSourceEnds(ClusterImage image) {
+        SortedMap<TopicId, List<Long>> ends = byTopic(CopyReport::sourceEndOffset);
+        ends.keySet()
+                .retainAll(copies.stream()
+                        .filter(copy -> jumps(image)
+                                && copy.sourceEndOffset() / OffsetGaps.STEP > copy.endOffset() / OffsetGaps.STEP)
+                        .map(copy -> topics.get(copy.partition().topic()))
+                        .toList());
+        return ends;
+    }
+
+    private SortedMap<TopicId, List<Long>> byTopic(ToLongFunction<CopyReport> offset) {
         SortedMap<TopicId, List<Long>> ends = new TreeMap<>();
         topics.values().forEach(id -> ends.put(id, new ArrayList<>()));
-        copies.forEach(copy -> ends.get(topics.get(copy.partition().topic())).add(copy.endOffset()));
+        copies.forEach(copy -> ends.get(topics.get(copy.partition().topic())).add(offset.applyAsLong(copy)));
         return ends;
     }
 

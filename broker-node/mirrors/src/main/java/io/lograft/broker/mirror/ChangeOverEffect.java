@@ -25,6 +25,9 @@ public sealed interface ChangeOverEffect {
     /** Copies the groups' offsets for these topics. {@link ChangeOverEvent.OffsetsCopied} */
     record CopyOffsets(SortedSet<String> topics) implements ChangeOverEffect {}
 
+    /** Lets the ids of new schemas jump so many times. {@link ChangeOverEvent.Done} */
+    record SkipSchemaIds(int jumpCount) implements ChangeOverEffect {}
+
     /** Submits the changes, and fails if one is refused. {@link ChangeOverEvent.Done} */
     record Submit(List<MirrorChange> changes) implements ChangeOverEffect {}
 

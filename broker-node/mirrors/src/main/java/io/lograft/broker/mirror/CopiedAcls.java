@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The ACLs that a new mirror takes from its source. It takes none if one that denies would have no effect here, because
+ * The ACLs that a mirror takes from its source. It takes none if one that denies would have no effect here, because
  * the rest would then admit users whom the source refuses. Pure.
  *
  * @param rules those that deny come first, so that an interrupted copy admits too few users and not too many
@@ -44,12 +44,12 @@ public record CopiedAcls(List<AccessRule> rules, List<String> notes) {
         }
         List<String> users = principals(rules, Names.USER);
         if (!users.isEmpty()) {
-            notes.add("passwords cannot be copied. These users need a password or a certificate here: "
+            notes.add("--acls copies no passwords. These users need a password or a certificate here: "
                     + String.join(", ", users));
         }
         List<String> roles = principals(rules, Names.ROLE);
         if (!roles.isEmpty()) {
-            notes.add("the members of roles cannot be copied. Check with \"lograft security user list\" in both"
+            notes.add("--acls copies no members of roles. Check with \"lograft security user list\" in both"
                     + " clusters that the same users have these roles: " + String.join(", ", roles));
         }
         return new CopiedAcls(rules, notes);
@@ -72,7 +72,7 @@ public record CopiedAcls(List<AccessRule> rules, List<String> notes) {
         if (!empty.isEmpty()) {
             throw refusal("the source denies something to these roles, which have no members here: "
                     + String.join(", ", empty) + ". The source does not tell who has a role. Give each role its users"
-                    + " here with \"lograft security role add ROLE USER...\", and run the command again");
+                    + " here with \"lograft security role add ROLE USER...\", or copy them with --users");
         }
     }
 

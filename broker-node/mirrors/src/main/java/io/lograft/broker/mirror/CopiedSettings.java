@@ -7,6 +7,8 @@ import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.MirroredSettings;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.SettingTable;
+import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -51,6 +53,18 @@ public record CopiedSettings(SortedMap<String, String> values, SortedMap<String,
         return set.isEmpty() && removed.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new MetadataCommand.AlterTopic(topic.name(), set, removed, false));
+    }
+
+    /** How long the source keeps tombstones. A copy has the source's value, unless that is Kafka's default. */
+    public static long tombstoneMs(Map<String, String> copied) {
+        return RetentionSettingTable.CLEANER_TOMBSTONES
+                .ofTopic(copied)
+                .orElse(Duration.ofDays(1).toMillis());
+    }
+
+    boolean isCompacted() {
+        return values.getOrDefault(RetentionSettingTable.CLEANUP_POLICY.topicKey(), "")
+                .contains("compact");
     }
 
     /** Empty if nothing was refused. */

@@ -8,8 +8,10 @@ public sealed interface CopyEvent {
      *
      * @param keepsRecords true if it has a retention of its own
      * @param tombstoneMs the source's {@code delete.retention.ms}
+     * @param behindMs the time since the stored time at which the copy had everything; 0 if there is none
      */
-    record Opened(OwnTail tail, boolean isCompacted, boolean keepsRecords, long tombstoneMs) implements CopyEvent {}
+    record Opened(OwnTail tail, boolean isCompacted, boolean keepsRecords, long tombstoneMs, long behindMs)
+            implements CopyEvent {}
 
     /** The read that the copy asked for is on its way. */
     record ReadSent() implements CopyEvent {}

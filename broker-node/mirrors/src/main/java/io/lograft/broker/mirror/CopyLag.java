@@ -12,6 +12,7 @@ public final class CopyLag {
 
     private long sourceEndOffset = NONE;
     private long completeAtMs;
+    private long inheritedMs;
     private boolean wasEverComplete;
 
     /** An end of the source that the copy has yet to reach, and when it was seen. */
@@ -22,6 +23,17 @@ public final class CopyLag {
 
     CopyLag(long nowMs) {
         completeAtMs = nowMs;
+        inheritedMs = nowMs;
+    }
+
+    /** An earlier leadership has last had everything at this time. */
+    void inherit(long atMs) {
+        inheritedMs = Math.min(inheritedMs, atMs);
+    }
+
+    /** The time since the copy last had everything, under this leadership or an earlier one. */
+    public long incompleteMillis(long nowMs) {
+        return nowMs - (wasEverComplete ? completeAtMs : inheritedMs);
     }
 
     void sourceEndsAt(long offset, long committedOffset, long nowMs) {

@@ -7,8 +7,10 @@ import io.lograft.model.TopicPartition;
  *
  * @param state one of the words below, as {@code mirror.proto} lists them
  * @param endOffset the offset after the committed records; -1 if it is not known
+ * @param sourceEndOffset the source's end when it last answered, or -1
  */
-public record CopyReport(TopicPartition partition, String state, long endOffset, long lagMs, String note) {
+public record CopyReport(
+        TopicPartition partition, String state, long endOffset, long sourceEndOffset, long lagMs, String note) {
     public static final String MIRRORING = "mirroring";
     public static final String WAITING = "waiting";
 

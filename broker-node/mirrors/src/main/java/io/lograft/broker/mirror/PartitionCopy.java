@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides how one leadership of one partition copies its source. It stores nothing: its position is the end of its own
+ * Decides how one leadership of one partition copies its source. Its position is the end of its own
  * log. After any trouble it reads that end again, and compares it with the source before it appends.
  *
  * <pre>
@@ -32,6 +32,9 @@ public final class PartitionCopy {
 
     /** Where tombstones are kept for a shorter time, every reader misses some, and no mirror could run. */
     static final long TOMBSTONE_MS_MIN = 3_600_000;
+
+    /** A new leader takes the copy for older than it is, by at most this part of the time that tombstones stay. */
+    private static final int TIMES_PER_TOMBSTONE = 10;
 
     /** A cause of lag is named only if the lag is this long, because short transactions are always open somewhere. */
     private static final long NOTABLE_LAG_MS = 2_000;
@@ -91,7 +94,7 @@ public final class PartitionCopy {
     public void on(CopyEvent event, long nowMs, List<CopyEffect> effects) {
         switch (event) {
             case CopyEvent.Wanted(boolean isWanted) -> want(isWanted);
-            case CopyEvent.Opened own -> open(own);
+            case CopyEvent.Opened own -> open(own, nowMs);
             case CopyEvent.ReadSent sent -> isReading = true;
             case CopyEvent.Answered(SourceAnswer answer) -> {
                 isReading = false;
@@ -150,7 +153,7 @@ public final class PartitionCopy {
         }
     }
 
-    private void open(CopyEvent.Opened own) {
+    private void open(CopyEvent.Opened own, long nowMs) {
         OwnTail tail = own.tail();
         lastEpoch = tail.endOffset() == nextOffset ? lastEpoch : -1;
         opened = own;
@@ -158,6 +161,9 @@ public final class PartitionCopy {
         committedOffset = tail.endOffset();
         isProbing = false;
         lag.copied(tail.batches());
+        if (tail.endOffset() > 0) {
+            lag.inherit(nowMs - own.behindMs());
+        }
         checkedUpTo(tail.fromOffset());
     }
 
@@ -261,10 +267,21 @@ public final class PartitionCopy {
         followLogStart(effects);
     }
 
+    /** True if the time at which the copy had everything is to be stored, because the stored one is missing or far older. */
+    public boolean hasNewerTime(Optional<Long> storedAgeMs, long nowMs) {
+        if (phase != Phase.COPYING || !opened.isCompacted()) {
+            return false;
+        }
+        long stepMs = Math.max(opened.tombstoneMs(), TOMBSTONE_MS_MIN) / TIMES_PER_TOMBSTONE;
+        return storedAgeMs
+                .map(ageMs -> ageMs - lag.incompleteMillis(nowMs) > stepMs)
+                .orElse(true);
+    }
+
     private boolean mayMissTombstones(long nowMs) {
         return opened.isCompacted()
                 && nextOffset > 0
-                && lag.watchedMillis(nowMs) > Math.max(opened.tombstoneMs(), TOMBSTONE_MS_MIN);
+                && lag.incompleteMillis(nowMs) > Math.max(opened.tombstoneMs(), TOMBSTONE_MS_MIN);
     }
 
     /** The source's log starts after the copy's end. That is a loss, unless nothing was copied yet. */

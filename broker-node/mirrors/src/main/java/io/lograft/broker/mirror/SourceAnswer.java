@@ -5,6 +5,9 @@ import java.util.List;
 
 /** What a source answers to a read of one partition. */
 public sealed interface SourceAnswer {
+    default int sizeBytes() {
+        return this instanceof Records records ? records.bytes().remaining() : 0;
+    }
 
     /**
      * Records below the last stable offset.

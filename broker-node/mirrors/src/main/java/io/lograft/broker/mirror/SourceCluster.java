@@ -1,5 +1,6 @@
 package io.lograft.broker.mirror;
 
+import io.lograft.access.AccessEntry;
 import io.lograft.access.AccessRule;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
@@ -44,8 +45,18 @@ public interface SourceCluster extends AutoCloseable {
     /** A committed offset. */
     record Position(long offset, String metadata) {}
 
-    /** A group. Only one of consumers has offsets. */
-    record GroupState(boolean hasMembers, Map<TopicPartition, Position> offsets, Kind kind) {
+    /**
+     * A group.
+     *
+     * @param offsets for a queue, every record below is finished. An offset is -1 if it is not known
+     * @param settings those of a queue that are no defaults
+     */
+    record GroupState(
+            boolean hasMembers, Map<TopicPartition, Position> offsets, Kind kind, Map<String, String> settings) {
+        public GroupState(boolean hasMembers, Map<TopicPartition, Position> offsets, Kind kind) {
+            this(hasMembers, offsets, kind, Map.of());
+        }
+
         /** A group is forbidden if the source lists it, but does not let the mirror's user describe it. */
         public enum Kind {
             CONSUMERS,
@@ -78,10 +89,16 @@ public interface SourceCluster extends AutoCloseable {
     /** Sets a setting of a topic, or removes it if the value is empty. A lasting refusal has POLICY_VIOLATION. */
     CompletableFuture<Void> alter(int broker, String topic, String key, Optional<String> value);
 
-    /** The selected groups that this broker coordinates. */
+    /** The selected groups that this broker coordinates. Queues are only listed. */
     CompletableFuture<Map<String, GroupState>> groups(int broker, Predicate<String> selected);
 
+    /** The settings and start offsets of these queues, which the broker coordinates. */
+    CompletableFuture<Map<String, GroupState>> queues(int broker, Map<String, GroupState> listed);
+
     CompletableFuture<Acls> acls(int broker);
+
+    /** All ACLs, passwords, members of roles, blocks and quotas. Only a Lograft tells them. */
+    CompletableFuture<List<AccessEntry>> users(int broker);
 
     /** Sends and receives, for this long at most. */
     void poll(long waitMs);

@@ -9,6 +9,7 @@ import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -22,8 +23,20 @@ public sealed interface TopicPlan {
     record Follow(boolean lacksPartitions, Optional<MetadataCommand.AlterTopic> change, CopiedSettings settings)
             implements TopicPlan {}
 
-    /** It was mirrored from here, and then written at the source. Both sides share the records below these offsets. */
-    record Reverse(TopicId topic, TopicLink.Origin origin, List<Long> keptOffsets) implements TopicPlan {}
+    /**
+     * It was mirrored from here, and then written at the source.
+     *
+     * @param keptOffsets both sides share the records below
+     * @param caughtUpAtMs by partition, a time before which the source had no records of its own
+     * @param mayMissTombstones true if the source may have removed tombstones that it has written since
+     */
+    record Reverse(
+            TopicId topic,
+            TopicLink.Origin origin,
+            List<Long> keptOffsets,
+            Map<Integer, Long> caughtUpAtMs,
+            boolean mayMissTombstones)
+            implements TopicPlan {}
 
     /** It is a copy of a topic of this cluster. */
     record Circle() implements TopicPlan {}
@@ -40,7 +53,7 @@ public sealed interface TopicPlan {
      */
     record Offer(SourceView.Topic topic, SourceCluster.Settings settings, Optional<TopicLink> link) {}
 
-    static TopicPlan of(ClusterImage image, Mirror mirror, SourceView view, Offer offer) {
+    static TopicPlan of(ClusterImage image, Mirror mirror, SourceView view, Offer offer, long wallMs) {
         String name = offer.topic().name();
         Optional<TopicImage> present = image.topic(name);
         Optional<TopicLink> own = present.flatMap(topic -> image.mirrors().link(topic.id()))
@@ -80,7 +93,12 @@ public sealed interface TopicPlan {
                                 link, offer, image.mirrors().link(present.get().id()))
                         ? new Skip(
                                 "it was mirrored back from the source already, so this cluster has the newer records")
-                        : (TopicPlan) new Reverse(present.get().id(), origin, sharedEnds(link)))
+                        : (TopicPlan) new Reverse(
+                                present.get().id(),
+                                origin,
+                                sharedEnds(link),
+                                link.findings().caughtUpAtMs(),
+                                mayMissTombstones(link, settings, wallMs)))
                 .orElseGet(() -> new Skip("a topic of this name exists here; delete it, and the mirror creates it"));
     }
 
@@ -96,6 +114,15 @@ public sealed interface TopicPlan {
         boolean hasHandedOver =
                 Boolean.parseBoolean(offer.settings().values().get(TopicSettingTable.READ_ONLY.topicKey()));
         return own.get().isReadOnly() || lead > 0 || (lead == 0 && hasHandedOver);
+    }
+
+    /** A source before 0.5.0 tells no time. */
+    private static boolean mayMissTombstones(TopicLink link, CopiedSettings settings, long wallMs) {
+        return settings.isCompacted()
+                && link.findings().caughtUpAtMs().values().stream()
+                        .min(Long::compare)
+                        .map(atMs -> wallMs - atMs > CopiedSettings.tombstoneMs(settings.values()))
+                        .orElse(true);
     }
 
     private static long total(TopicLink link) {

@@ -14,6 +14,7 @@ import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.OffsetGaps;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -43,6 +44,36 @@ final class ChangeOverTest {
             killed.recover();
             assertWholeOrUndone(killed, FAILED_OVER, step);
         });
+    }
+
+    @Test
+    void aFailoverSkipsSchemaIdsBeforeItCompletesAndOffsetsWithIt() {
+        ModelChangeOver lost = new ModelChangeOver(MetadataVersion.LATEST);
+        lost.isSourceDown = true;
+        lost.sourceEnd = 3 * OffsetGaps.STEP;
+        lost.change(new MirrorChange.CopyGaps(lost.link("b").topic(), List.of(OffsetGaps.NONE.after(9, 0, 1))));
+
+        ModelChangeOver.Run run = lost.failOver().until(ChangeOverTest::completes);
+        assertThat(lost.schemaJumpCount).as("one more than the source has made").isEqualTo(2);
+        assertThat(floor(lost)).isZero();
+
+        assertThat(run.notes()).anyMatch(note -> note.contains("no offset of the source is used again"));
+        assertThat(floor(lost)).isEqualTo(5 * OffsetGaps.STEP);
+    }
+
+    @Test
+    void nothingJumpsInAPromotionOrBeforeTheUpgrade() {
+        ModelChangeOver moved = new ModelChangeOver(MetadataVersion.LATEST);
+        var unused = moved.promote().notes();
+
+        assertThat(moved.schemaJumpCount).isZero();
+        assertThat(floor(moved)).isZero();
+        assertThat(model.failOver().notes()).anyMatch(note -> note.contains("below metadata version 7"));
+        assertThat(floor(model)).isZero();
+    }
+
+    private static long floor(ModelChangeOver of) {
+        return of.image().topic("a").orElseThrow().growth().gapsOf(0).floor();
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.broker.mirror.ChangeOverEvent.Access;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.MirrorProgress;
@@ -40,6 +41,7 @@ final class ModelChangeOver {
     boolean isQuorumDown;
     boolean mayAlter = true;
     long sourceEnd = END;
+    int schemaJumpCount;
 
     private final FuzzedMetadata metadata = new FuzzedMetadata();
     private long nowMs;
@@ -50,7 +52,11 @@ final class ModelChangeOver {
                 .join();
         change(new MirrorChange.Define(new Mirror(
                 MIRROR,
-                new Mirror.Source("source:9092", "", "source"),
+                new Mirror.Source(
+                        "source:9092",
+                        "",
+                        "source",
+                        metadataVersion >= MetadataVersion.BROKER_HEALTH ? "http://registry" : ""),
                 Mirror.Selection.ALL,
                 0,
                 false,
@@ -147,6 +153,10 @@ final class ModelChangeOver {
             case ChangeOverEffect.Submit submit -> submit(submit.changes());
             case ChangeOverEffect.Survey survey ->
                 new ChangeOverEvent.Surveyed(TOPICS.stream().map(this::report).toList(), true);
+            case ChangeOverEffect.SkipSchemaIds(int count) -> {
+                schemaJumpCount += count;
+                yield new ChangeOverEvent.Done();
+            }
             case ChangeOverEffect.Succeed over -> throw new AssertionError(over);
             case ChangeOverEffect.Fail over -> throw new AssertionError(over);
             case ChangeOverEffect any
@@ -207,7 +217,7 @@ final class ModelChangeOver {
 
     private CopyReport report(String topic) {
         String state = link(topic).state() == TopicLink.State.MIRRORING ? CopyReport.MIRRORING : CopyReport.STOPPED;
-        return new CopyReport(new TopicPartition(topic, 0), state, END, 0, "");
+        return new CopyReport(new TopicPartition(topic, 0), state, END, sourceEnd, 0, "");
     }
 
     private static SortedMap<TopicPartition, Long> ends(SortedSet<String> topics, long end) {

@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -29,6 +30,7 @@ final class ModelCopy {
     private long start;
     private long committed;
     private long nowMs;
+    private Optional<Long> storedAtMs = Optional.empty();
 
     ModelCopy(ModelSource source) {
         this.source = source;
@@ -55,12 +57,20 @@ final class ModelCopy {
                             .filter(batch -> batch.nextOffset() > offset)
                             .findFirst()
                             .orElseThrow());
-            on(new CopyEvent.Opened(tail, isCompacted, keepsRecords, 0));
+            on(new CopyEvent.Opened(
+                    tail,
+                    isCompacted,
+                    keepsRecords,
+                    0,
+                    storedAtMs.map(atMs -> nowMs - atMs).orElse(0L)));
         }
         copy.nextRead().ifPresent(place -> {
             on(new CopyEvent.ReadSent());
             on(new CopyEvent.Answered(source.fetch(place, batchCount)));
         });
+        if (copy.hasNewerTime(storedAtMs.map(atMs -> nowMs - atMs), nowMs)) {
+            storedAtMs = Optional.of(nowMs - copy.lag().incompleteMillis(nowMs));
+        }
     }
 
     void commit() {

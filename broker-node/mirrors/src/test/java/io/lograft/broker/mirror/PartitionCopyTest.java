@@ -244,6 +244,27 @@ class PartitionCopyTest {
         assertThat(copy.visible()).containsOnlyKeys(0L, 1L, 3L);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aNewLeaderKnowsHowLongTheCopyWasBehind(boolean wasDown) {
+        copy.isCompacted = true;
+        source.write(1, Compression.NONE);
+        copy.settle();
+        copy.pass(PartitionCopy.TOMBSTONE_MS_MIN + 1);
+        if (!wasDown) {
+            copy.settle();
+        }
+        source.write(1, Compression.NONE);
+        source.write(1, Compression.NONE);
+        source.compact(1);
+
+        copy.changeLeader(true);
+        copy.settle();
+
+        assertThat(copy.failures).hasSize(wasDown ? 1 : 0);
+        assertThat(copy.end()).isEqualTo(wasDown ? 1 : 3);
+    }
+
     @Test
     void aFullDiskMakesTheCopyWaitAndTheLagGrow() {
         copy.settle();

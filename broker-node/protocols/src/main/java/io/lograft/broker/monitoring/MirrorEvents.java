@@ -49,7 +49,11 @@ record MirrorEvents(ClusterImage before, ClusterImage now) {
 
     private static String state(Mirror mirror) {
         return switch (mirror.state()) {
-            case RUNNING -> "copies from " + mirror.source().address();
+            case RUNNING ->
+                "copies from " + mirror.source().address()
+                        + (mirror.throttleBytesPerSecond() > 0
+                                ? ", at most " + mirror.throttleBytesPerSecond() + " bytes a second at each broker"
+                                : "");
             case PAUSED -> "is paused";
             case ENDED -> "has ended";
         };

@@ -57,6 +57,7 @@ import io.lograft.broker.service.read.ReadJudge;
 import io.lograft.broker.service.read.ReadStart;
 import io.lograft.broker.statemachine.Interceptor;
 import io.lograft.broker.validation.ProduceRules;
+import io.lograft.broker.validation.WriteBan;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.BrokerRef;
@@ -406,14 +407,17 @@ public final class TieredBroker implements Clock {
                 Optional.empty());
     }
 
-    private void apply(List<MetadataRecord> records) {
+    public void apply(List<MetadataRecord> records) {
         image = image.apply(image.index() + 1, records);
         image.hostedTopic(ORDERS.topic()).ifPresent(topic -> {
             ReplicaSpec spec = new ReplicaSpec(
                     ORDERS,
                     new TopicPartition("orders", 0),
                     LogConfig.DEFAULTS.withSegmentBytes(objectBytes).withCleanup(cleanup),
-                    ProduceRules.of(1 << 20),
+                    ProduceRules.of(1 << 20)
+                            .under(image.mirrors()
+                                    .readOnlyLink(topic.id())
+                                    .map(link -> new WriteBan("mirrored", true))),
                     new PartitionConfiguration(
                             SELF.id(),
                             SELF.epoch(),

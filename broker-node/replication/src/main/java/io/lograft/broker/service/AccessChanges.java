@@ -6,6 +6,7 @@ import io.lograft.access.Quota;
 import io.lograft.access.StoredPassword;
 import io.lograft.broker.access.Audit;
 import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.Identity;
 import io.lograft.broker.access.Rights;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.metadata.command.CommandReply;
@@ -42,15 +43,23 @@ public record AccessChanges(CommandSubmitter controller) {
                                 outdatedBy(put, caller.gatekeeper().rights()))
                         .distinct()
                         .toList());
+        return submitAudited(caller.gatekeeper().audit(), caller.identity(), change, change);
+    }
+
+    /** Submits a command that makes this change, and writes each entry to the audit log. */
+    public CompletableFuture<CommandReply> submitAudited(
+            Audit audit, Identity who, MetadataCommand.AlterAccess change, MetadataCommand command) {
         // A broker may die between the commit and its answer, so a line is written before the change is submitted.
-        audit(caller, change, "requested");
-        return caller.gatekeeper()
-                .audit()
-                .whenWritten()
-                .thenCompose(written -> controller.submit(change))
+        audit(audit, who, change, "requested");
+        return audit.whenWritten()
+                .thenCompose(written -> controller.submit(command))
                 .thenApply(reply -> {
                     // Failures too: a change whose answer was lost may have been made.
-                    audit(caller, change, reply.isOk() ? "done" : reply.error().name());
+                    audit(
+                            audit,
+                            who,
+                            change,
+                            reply.isOk() ? "done" : reply.error().name());
                     return reply;
                 });
     }
@@ -69,13 +78,12 @@ public record AccessChanges(CommandSubmitter controller) {
                 .filter(former -> !replaced.contains(former.key()));
     }
 
-    private static void audit(Caller caller, MetadataCommand.AlterAccess change, String outcome) {
-        Audit audit = caller.gatekeeper().audit();
+    private static void audit(Audit audit, Identity who, MetadataCommand.AlterAccess change, String outcome) {
         for (AccessEntry entry : change.remove()) {
-            audit.write(Audit.Event.ACCESS_CHANGED, caller.identity(), "removed", entry.toString(), "outcome", outcome);
+            audit.write(Audit.Event.ACCESS_CHANGED, who, "removed", entry.toString(), "outcome", outcome);
         }
         for (AccessEntry entry : change.put()) {
-            audit.write(Audit.Event.ACCESS_CHANGED, caller.identity(), "added", entry.toString(), "outcome", outcome);
+            audit.write(Audit.Event.ACCESS_CHANGED, who, "added", entry.toString(), "outcome", outcome);
         }
     }
 
@@ -84,6 +92,18 @@ public record AccessChanges(CommandSubmitter controller) {
         if (Stream.concat(put.stream(), remove.stream()).allMatch(Quota.class::isInstance)) {
             return Optional.empty();
         }
+        boolean isOwnBlock = put.stream()
+                .anyMatch(entry -> entry instanceof BlockedUser block
+                        && block.user().equals(caller.identity().name()));
+        return refusalOf(caller)
+                .or(() -> isOwnBlock
+                        ? Optional.of(new Failure(
+                                ErrorCode.UNSAFE_CHANGE, "you cannot block yourself; ask another administrator"))
+                        : Optional.empty());
+    }
+
+    /** Why this caller can change no user and no ACL, whatever their rights. */
+    public static Optional<Failure> refusalOf(Caller caller) {
         if (caller.gatekeeper().mode() == SecurityMode.OPEN) {
             return Optional.of(DISABLED);
         }
@@ -91,12 +111,6 @@ public record AccessChanges(CommandSubmitter controller) {
             return Optional.of(Failure.unauthenticated(
                     "users and ACLs can be changed only over TLS, by a user who has signed in"));
         }
-        boolean isOwnBlock = put.stream()
-                .anyMatch(entry -> entry instanceof BlockedUser block
-                        && block.user().equals(caller.identity().name()));
-        return isOwnBlock
-                ? Optional.of(
-                        new Failure(ErrorCode.UNSAFE_CHANGE, "you cannot block yourself; ask another administrator"))
-                : Optional.empty();
+        return Optional.empty();
     }
 }

@@ -2,8 +2,10 @@ package io.lograft.broker.service;
 
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.TopicId;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -11,6 +13,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The link of a topic, as settings that are shown and cannot be changed. A mirror in another cluster reads them, to
@@ -24,9 +28,15 @@ public final class LinkSettings {
     private static final String END_OFFSETS = "mirror.end.offsets";
     private static final String FAILED_PARTITIONS = "mirror.failed.partitions";
 
+    /** The oldest time of all partitions. */
+    private static final String CAUGHT_UP = "mirror.caught.up.ms";
+
+    /** The bounds of each partition's gaps, with semicolons between the partitions. */
+    private static final String GAPS = "offset.gaps";
+
     private LinkSettings() {}
 
-    /** Empty for a topic that was never mirrored. */
+    /** Empty for a topic that was never mirrored, and has no gaps. */
     public static SortedMap<String, String> of(ClusterImage image, TopicId topic) {
         SortedMap<String, String> settings = new TreeMap<>();
         image.mirrors().link(topic).ifPresent(link -> {
@@ -36,7 +46,20 @@ public final class LinkSettings {
             settings.put(TOPIC_ID, link.origin().topicId().toString());
             settings.put(END_OFFSETS, text(link.endOffsets()));
             settings.put(FAILED_PARTITIONS, text(link.findings().failures().keySet()));
+            Collection<Long> times = link.findings().caughtUpAtMs().values();
+            if (!link.isReadOnly()
+                    && !times.isEmpty()
+                    && times.size() == link.endOffsets().size()) {
+                settings.put(CAUGHT_UP, Collections.min(times).toString());
+            }
         });
+        image.topic(topic)
+                .map(found -> found.growth().offsetGaps().stream()
+                        .map(gaps -> text(gaps.bounds()))
+                        .collect(Collectors.joining(";")))
+                // Kafka's protocol has no longer strings.
+                .filter(gaps -> gaps.length() <= Short.MAX_VALUE)
+                .ifPresent(gaps -> settings.put(GAPS, gaps));
         settings.values().removeIf(String::isEmpty);
         return settings;
     }
@@ -50,18 +73,37 @@ public final class LinkSettings {
             SortedMap<Integer, String> failures = new TreeMap<>();
             items(settings.getOrDefault(FAILED_PARTITIONS, ""))
                     .forEach(partition -> failures.put(Integer.valueOf(partition), ""));
+            List<Long> ends = items(settings.getOrDefault(END_OFFSETS, "")).stream()
+                    .map(Long::valueOf)
+                    .toList();
+            SortedMap<Integer, Long> times = new TreeMap<>();
+            if (settings.containsKey(CAUGHT_UP)) {
+                IntStream.range(0, ends.size())
+                        .forEach(partition -> times.put(partition, Long.valueOf(settings.get(CAUGHT_UP))));
+            }
             return Optional.of(new TopicLink(
                     topic,
                     settings.getOrDefault(NAME, ""),
                     new TopicLink.Origin(TopicId.parse(settings.get(TOPIC_ID)), items(settings.get(CLUSTERS))),
                     TopicLink.State.valueOf(
                             settings.get(STATE).toUpperCase(Locale.ROOT).replace('-', '_')),
-                    items(settings.getOrDefault(END_OFFSETS, "")).stream()
-                            .map(Long::valueOf)
-                            .toList(),
-                    new TopicLink.Findings(failures, new TreeMap<>())));
+                    ends,
+                    new TopicLink.Findings(failures, new TreeMap<>(), times)));
         } catch (IllegalArgumentException foreign) {
             return Optional.empty();
+        }
+    }
+
+    /** The gaps that another cluster shows for its topic's partitions; empty if it shows none that this version understands. */
+    public static List<OffsetGaps> parseGaps(Map<String, String> settings) {
+        try {
+            return Stream.ofNullable(settings.get(GAPS))
+                    .flatMap(all -> Stream.of(all.split(";", -1)))
+                    .map(bounds -> new OffsetGaps(
+                            items(bounds).stream().map(Long::valueOf).toList()))
+                    .toList();
+        } catch (IllegalArgumentException foreign) {
+            return List.of();
         }
     }
 

@@ -144,6 +144,8 @@ public enum Invariant {
     CHANGE_OVER_ENDS,
     /** After a failover, a group that is not named as at risk skips no input whose output is missing. */
     NO_INPUT_SKIPPED_AFTER_FAILOVER,
+    /** After a failover, each partition continues above all offsets of its source. */
+    FAILOVER_REUSES_NO_OFFSET,
 
     /** A check in the product's own code holds. */
     SELF_CHECK;

@@ -84,7 +84,14 @@ final class ChangeOverRun implements MirrorLoop.Work {
             }
             case ChangeOverEffect.ReadEnds read ->
                 answer(atSource(read.topics()).ends());
-            case ChangeOverEffect.CopyOffsets copy -> answer(copyOffsets(copy.topics()));
+            case ChangeOverEffect.CopyOffsets copy ->
+                answer(copyAccess().thenComposeAsync(notes -> copyOffsets(copy.topics(), notes), loop));
+            case ChangeOverEffect.SkipSchemaIds(int jumpCount) ->
+                answer(context.schemas()
+                        .apply(mirror.source())
+                        .orElseThrow()
+                        .skipIds(jumpCount)
+                        .thenApply(done -> new ChangeOverEvent.Done()));
             case ChangeOverEffect.Submit submit -> {
                 surveyBeforeLastChange = latestSurvey;
                 answer(context.changeAll(submit.changes()).thenApply(done -> new ChangeOverEvent.Done()));
@@ -137,13 +144,23 @@ final class ChangeOverRun implements MirrorLoop.Work {
                         loop);
     }
 
-    private CompletableFuture<ChangeOverEvent> copyOffsets(Set<String> topics) {
+    /** A failure loses no record, so it is only a note. */
+    private CompletableFuture<List<String>> copyAccess() {
+        return AccessSync.follow(context, mirror, loop)
+                .handle((done, failure) -> failure == null
+                        ? List.of()
+                        : List.of("the last changes of ACLs and users are NOT copied: "
+                                + MirrorException.of(failure).getMessage()));
+    }
+
+    private CompletableFuture<ChangeOverEvent> copyOffsets(Set<String> topics, List<String> earlierNotes) {
         OffsetSync sync = new OffsetSync(context, mirror, loop);
         return sync.read(topics::contains)
                 .thenCompose(
                         read -> sync.commitReached(latestSurvey.orElseThrow().copies()))
                 .thenApply(copied -> {
-                    List<String> notes = new ArrayList<>(copied.notes());
+                    List<String> notes = new ArrayList<>(earlierNotes);
+                    notes.addAll(copied.notes());
                     if (!copied.activeAtSource().isEmpty()) {
                         notes.add("what these groups commit at the source from now on is not copied: "
                                 + Amount.some(copied.activeAtSource()));

@@ -4,18 +4,27 @@ import io.grpc.MethodDescriptor;
 import io.lograft.broker.group.service.GroupCoordination;
 import io.lograft.broker.mirror.MirrorException;
 import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.queue.QueueCommand;
+import io.lograft.broker.queue.service.QueueCoordination;
 import io.lograft.broker.transport.Destination;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.CommitOffsetsRequest;
 import io.lograft.proto.v1.CommittedOffset;
+import io.lograft.proto.v1.CreateQueueRequest;
+import io.lograft.proto.v1.DescribeQueueRequest;
+import io.lograft.proto.v1.Failure;
 import io.lograft.proto.v1.FetchOffsetsRequest;
 import io.lograft.proto.v1.GroupServiceGrpc;
 import io.lograft.proto.v1.MirrorServiceGrpc;
+import io.lograft.proto.v1.QueuePartitionReport;
+import io.lograft.proto.v1.QueueServiceGrpc;
 import io.lograft.proto.v1.ReportCopiesRequest;
 import io.lograft.proto.v1.ReportCopiesResponse;
+import io.lograft.proto.v1.ResetQueueRequest;
 import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.RemoteError;
@@ -25,7 +34,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Asks the brokers of this cluster over gRPC. */
-public record GrpcMirrorPeers(GroupCoordination groups, PeerCalls peers) implements MirrorPeers {
+public record GrpcMirrorPeers(GroupCoordination groups, QueueCoordination queues, PeerCalls peers)
+        implements MirrorPeers {
     private static final long REPORT_MS = 2_000;
     private static final long GROUP_MS = 10_000;
 
@@ -72,12 +82,60 @@ public record GrpcMirrorPeers(GroupCoordination groups, PeerCalls peers) impleme
                 .thenAccept(answer -> {
                     for (CommittedOffset result : answer.getResultsList()) {
                         if (result.hasFailure()) {
-                            throw new MirrorException(
-                                    ErrorCodes.fromProto(result.getFailure().getCode()),
-                                    result.getFailure().getMessage());
+                            throw refusal(result.getFailure());
                         }
                     }
                 });
+    }
+
+    @Override
+    public CompletableFuture<Void> prepareQueue(String queue) {
+        DescribeQueueRequest describe =
+                DescribeQueueRequest.newBuilder().setQueue(queue).build();
+        CreateQueueRequest create =
+                CreateQueueRequest.newBuilder().setQueue(queue).build();
+        return callCoordinator(queue, QueueServiceGrpc.getDescribeQueueMethod(), describe)
+                .thenAccept(found -> {
+                    if (found.getMembersCount() > 0) {
+                        throw new MirrorException(ErrorCode.GROUP_NOT_EMPTY, "the queue has workers");
+                    }
+                })
+                .exceptionallyCompose(failure -> MirrorException.of(failure).code() == ErrorCode.UNKNOWN_GROUP
+                        ? callCoordinator(queue, QueueServiceGrpc.getCreateQueueMethod(), create)
+                                .thenAccept(created -> {})
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    @Override
+    public CompletableFuture<Long> queueStart(String queue, PartitionId partition) {
+        return queues.command(queue, partition, new QueueCommand.Describe()).thenApply(report -> {
+            if (report.error() != ErrorCode.NONE) {
+                throw new MirrorException(report.error(), report.message());
+            }
+            return report.status().startOffset();
+        });
+    }
+
+    @Override
+    public CompletableFuture<Void> resetQueue(String queue, Map<PartitionId, Long> starts) {
+        ResetQueueRequest.Builder reset = ResetQueueRequest.newBuilder().setQueue(queue);
+        starts.forEach((partition, offset) -> reset.addPositionsBuilder()
+                .setOffset(offset)
+                .getPartitionBuilder()
+                .setTopicId(WireBytes.topicId(partition.topic()))
+                .setPartition(partition.partition()));
+        return callCoordinator(queue, QueueServiceGrpc.getResetQueueMethod(), reset.build())
+                .thenAccept(answer -> {
+                    for (QueuePartitionReport report : answer.getReportsList()) {
+                        if (report.hasFailure()) {
+                            throw refusal(report.getFailure());
+                        }
+                    }
+                });
+    }
+
+    private static MirrorException refusal(Failure failure) {
+        return new MirrorException(ErrorCodes.fromProto(failure.getCode()), failure.getMessage());
     }
 
     private <Q, R> CompletableFuture<R> callCoordinator(String group, MethodDescriptor<Q, R> method, Q request) {

@@ -1,10 +1,12 @@
 package io.lograft.broker.mirror.runtime;
 
+import io.lograft.broker.mirror.CopiedSettings;
 import io.lograft.broker.mirror.CopyEffect;
 import io.lograft.broker.mirror.CopyEvent;
 import io.lograft.broker.mirror.CopyReport;
 import io.lograft.broker.mirror.MirrorException;
 import io.lograft.broker.mirror.PartitionCopy;
+import io.lograft.broker.mirror.SourceAnswer;
 import io.lograft.broker.mirror.SourceView;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.service.OffsetAppends;
@@ -12,17 +14,17 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.TopicLink;
-import io.lograft.metadata.setting.RetentionSettingTable;
+import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.CopyStatus;
 import io.lograft.record.RecordBatch;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +45,7 @@ final class LedCopy {
     private final List<MirrorChange> unreported = new ArrayList<>();
     private long reportAtMs;
     private long appendingBytes;
+    private long servedAtMs = Long.MIN_VALUE;
     private boolean isRetired;
 
     /** Completes once the last batches have their schemas and are handed to the log. Later ones wait for it. */
@@ -69,6 +72,18 @@ final class LedCopy {
 
     long appendingBytes() {
         return appendingBytes;
+    }
+
+    /** When the source last sent records. */
+    long servedAtMs() {
+        return servedAtMs;
+    }
+
+    void answered(SourceAnswer answer) {
+        if (answer.sizeBytes() > 0) {
+            servedAtMs = context.clock().nowMs();
+        }
+        on(new CopyEvent.Answered(answer));
     }
 
     SourceView.Leader leader() {
@@ -102,19 +117,36 @@ final class LedCopy {
         }
         try {
             log().filter(OwnLog::isAllCommitted)
-                    .ifPresent(log -> on(
-                            new CopyEvent.Opened(log.tail(), log.isCompacted(), mirror.keepsRecords(), tombstoneMs())));
+                    .ifPresent(log -> on(new CopyEvent.Opened(
+                            log.tail(),
+                            log.isCompacted(),
+                            mirror.keepsRecords(),
+                            tombstoneMs(),
+                            storedAgeMs().orElse(0L))));
         } catch (MirrorException unreadable) {
             on(new CopyEvent.Interrupted(unreadable.getMessage()));
         }
     }
 
-    /** The topic has the source's value, unless that is Kafka's default. */
     private long tombstoneMs() {
+        return CopiedSettings.tombstoneMs(
+                context.image().topic(key.id().topic()).map(TopicImage::configs).orElse(Collections.emptySortedMap()));
+    }
+
+    private Optional<Long> storedAgeMs() {
         return context.image()
-                .topic(key.id().topic())
-                .flatMap(topic -> RetentionSettingTable.CLEANER_TOMBSTONES.ofTopic(topic.configs()))
-                .orElse(TimeUnit.DAYS.toMillis(1));
+                .mirrors()
+                .link(key.id().topic())
+                .map(link -> link.findings().caughtUpAtMs().get(key.id().partition()))
+                .map(wallMs -> context.clock().wallMs() - wallMs);
+    }
+
+    /** The wall time at which the copy had everything, if the metadata should have it. */
+    Optional<Long> timeToStore() {
+        long nowMs = context.clock().nowMs();
+        return core.hasNewerTime(storedAgeMs(), nowMs)
+                ? Optional.of(context.clock().wallMs() - core.lag().incompleteMillis(nowMs))
+                : Optional.empty();
     }
 
     void on(CopyEvent event) {

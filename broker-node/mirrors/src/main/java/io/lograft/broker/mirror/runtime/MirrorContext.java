@@ -10,6 +10,7 @@ import io.lograft.broker.service.read.ReadSource;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.TopicDefaults;
@@ -41,6 +42,7 @@ public record MirrorContext(
         PeerCalls brokers,
         Function<Mirror.Source, SourceCluster> sources,
         Function<Mirror.Source, Optional<SourceSchemas>> schemas,
+        LocalAccess access,
         Settings settings,
         Clock clock,
         LongSupplier random) {
@@ -51,15 +53,22 @@ public record MirrorContext(
      * What the broker's configuration says.
      *
      * @param newTopicSettings what every new topic of this cluster gets
+     * @param fetchBytesMax the memory of all mirrors for records that they have asked for, and that are not committed yet
      */
     public record Settings(
             TopicDefaults topics,
             Map<String, String> newTopicSettings,
             Duration topicsInterval,
-            Duration offsetsInterval) {}
+            Duration offsetsInterval,
+            long fetchBytesMax) {}
 
     ClusterImage image() {
         return state.image();
+    }
+
+    /** False while the cluster's metadata version lets no {@link MirrorChange.OfStandby} pass. */
+    boolean keepsStandby() {
+        return image().metadataVersion() >= MetadataVersion.BROKER_HEALTH;
     }
 
     /** Throws for a name that no mirror has. */
@@ -82,12 +91,14 @@ public record MirrorContext(
         return submitAll(changes.stream()
                         .<MetadataCommand>map(MetadataCommand.AlterMirror::new)
                         .toList())
-                .thenAccept(replies -> replies.stream()
-                        .filter(reply -> !reply.isOk())
-                        .findFirst()
-                        .ifPresent(refusal -> {
-                            throw MirrorException.of(refusal);
-                        }));
+                .thenAccept(replies -> replies.forEach(MirrorContext::check));
+    }
+
+    /** Throws a refusal as a {@link MirrorException}. */
+    static void check(CommandReply reply) {
+        if (!reply.isOk()) {
+            throw MirrorException.of(reply);
+        }
     }
 
     /** Has a reply to each command. */

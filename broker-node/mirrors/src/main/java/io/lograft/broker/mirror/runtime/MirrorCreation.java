@@ -1,13 +1,17 @@
 package io.lograft.broker.mirror.runtime;
 
+import io.lograft.access.AccessEntry;
 import io.lograft.access.AccessRule;
-import io.lograft.broker.mirror.CopiedAcls;
+import io.lograft.broker.mirror.AccessMerge;
 import io.lograft.broker.mirror.MirrorException;
 import io.lograft.broker.mirror.NameFilter;
 import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.broker.mirror.SourceView;
 import io.lograft.broker.mirror.TopicPlan;
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.FollowedAccess;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.TopicLink;
@@ -34,19 +38,20 @@ final class MirrorCreation {
     private static final int ADDRESSES_MAX = 20;
     private static final int URL_CHARS_MAX = 2_000;
     private static final int PORT_MAX = 65_535;
-    private static final int ACLS_PER_COMMAND = 500;
 
     private final MirrorContext context;
     private final CreateMirrorRequest request;
-    private final Function<List<AccessRule>, CommandReply> addAcls;
+    private final Function<MetadataCommand.AlterAccess, CommandReply> alterAccess;
     private final CreateMirrorResponse.Builder response = CreateMirrorResponse.newBuilder();
 
-    /** {@code addAcls} adds ACLs in the caller's name. */
+    /** {@code alterAccess} changes ACLs and users in the caller's name. */
     MirrorCreation(
-            MirrorContext context, CreateMirrorRequest request, Function<List<AccessRule>, CommandReply> addAcls) {
+            MirrorContext context,
+            CreateMirrorRequest request,
+            Function<MetadataCommand.AlterAccess, CommandReply> alterAccess) {
         this.context = context;
         this.request = request;
-        this.addAcls = addAcls;
+        this.alterAccess = alterAccess;
     }
 
     CreateMirrorResponse run() {
@@ -67,12 +72,13 @@ final class MirrorCreation {
             checkCircle(topics);
             response.addAllNotes(filter.notesOnTopics(view.topics().keySet()));
             listGroups(mirror, source, view, topics.plans().keySet());
-            List<AccessRule> acls = request.getAcls() ? copied(source.await(source.acls(view.anyBroker()))) : List.of();
-            Map<String, String> refusals = request.getValidateOnly() ? Map.of() : create(mirror, topics, acls);
+            AccessSync access = source.await(AccessSync.read(context, mirror, source, scope()));
+            describe(access);
+            Map<String, String> refusals = request.getValidateOnly() ? Map.of() : create(mirror, topics, access);
             topics.plans()
                     .forEach((name, plan) -> response.addTopics(
                             planned(name, plan, refusals.get(name)).setPartitionCount(topics.partitionCount(name))));
-            return response.setAclCount(acls.size()).build();
+            return response.build();
         }
     }
 
@@ -137,7 +143,7 @@ final class MirrorCreation {
     private void listGroups(Mirror mirror, SourceCluster source, SourceView view, Set<String> topics) {
         try {
             SortedMap<String, SourceCluster.GroupState> groups = source.await(OffsetSync.groups(mirror, source, view));
-            response.addAllNotes(OffsetSync.notesOn(groups));
+            response.addAllNotes(OffsetSync.notesOn(context, groups));
             response.addAllNotes(new NameFilter(mirror.selection()).notesOnGroups(groups.keySet()));
             groups.forEach((name, group) -> {
                 if (group.offsets().keySet().stream().anyMatch(partition -> topics.contains(partition.topic()))) {
@@ -149,31 +155,65 @@ final class MirrorCreation {
         }
     }
 
-    private List<AccessRule> copied(SourceCluster.Acls source) {
-        CopiedAcls acls = CopiedAcls.of(source, context.image().access().values());
-        response.addAllNotes(acls.notes());
-        return acls.rules();
+    private FollowedAccess.Scope scope() {
+        if (!request.getUsers()) {
+            return request.getAcls() ? FollowedAccess.Scope.ACLS : FollowedAccess.Scope.NONE;
+        }
+        if (!context.keepsStandby()) {
+            throw new MirrorException(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "copying users needs metadata version " + MetadataVersion.BROKER_HEALTH);
+        }
+        return FollowedAccess.Scope.USERS;
+    }
+
+    private void describe(AccessSync access) {
+        response.addAllNotes(access.notes()).setUsers(request.getUsers()).setAclCount((int)
+                access.entries().stream().filter(AccessRule.class::isInstance).count());
+        List<AccessEntry> own =
+                AccessMerge.onlyHere(access.entries(), context.image().access().values());
+        if (access.scope() != FollowedAccess.Scope.NONE && request.getReverse() && !own.isEmpty()) {
+            response.addNotes(
+                    "these entries do not come from the source, and stay. Remove those that were revoked there: "
+                            + Amount.some(own));
+        }
+        if (request.getAcls() && !context.keepsStandby()) {
+            response.addNotes(
+                    "below metadata version " + MetadataVersion.BROKER_HEALTH + ", the ACLs are copied only once");
+        }
     }
 
     /** The ACLs come first, so that no topic is here without the ACLs that deny reading it. */
-    private Map<String, String> create(Mirror mirror, TopicSync topics, List<AccessRule> acls) {
+    private Map<String, String> create(Mirror mirror, TopicSync topics, AccessSync access) {
         List<MirrorChange> takeOvers = new ArrayList<>();
         topics.plans().forEach((name, plan) -> {
-            if (request.getReverse() && plan instanceof TopicPlan.Reverse reverse) {
+            if (request.getReverse() && plan instanceof TopicPlan.Reverse reverse && !reverse.mayMissTombstones()) {
                 checkReadOnly(name);
-                takeOvers.add(
-                        new MirrorChange.LinkExisting(TopicLink.of(reverse.topic(), mirror.name(), reverse.origin())));
+                TopicLink link = TopicLink.of(reverse.topic(), mirror.name(), reverse.origin());
+                takeOvers.add(new MirrorChange.LinkExisting(
+                        context.keepsStandby() ? link.with(link.findings().caughtUp(reverse.caughtUpAtMs())) : link));
             }
         });
-        for (int from = 0; from < acls.size(); from += ACLS_PER_COMMAND) {
-            CommandReply reply = addAcls.apply(acls.subList(from, Math.min(acls.size(), from + ACLS_PER_COMMAND)));
-            if (!reply.isOk()) {
-                throw MirrorException.of(reply);
-            }
-        }
+        List<MirrorChange.CopyAccess> copies = access.changes();
+        copies.forEach(copy -> MirrorContext.check(alterAccess.apply(copy.change())));
         MirrorContext.await(context.change(new MirrorChange.Define(mirror)));
         MirrorContext.await(context.changeAll(takeOvers));
+        if (access.scope() != FollowedAccess.Scope.NONE && context.keepsStandby()) {
+            MirrorContext.await(context.change(new MirrorChange.FollowAccess(mirror.name(), access.scope())));
+            // The entries are here already, and this stores their fingerprints.
+            MirrorContext.await(context.changeAll(
+                    copies.stream().map(MirrorCreation::withoutEntries).toList()));
+        }
         return MirrorContext.await(topics.apply());
+    }
+
+    private static MirrorChange withoutEntries(MirrorChange.CopyAccess copy) {
+        return new MirrorChange.CopyAccess(
+                copy.mirror(),
+                copy.scope(),
+                new MetadataCommand.AlterAccess(List.of(), List.of()),
+                copy.seen(),
+                copy.gone());
     }
 
     private void checkReadOnly(String topic) {
@@ -196,9 +236,12 @@ final class MirrorCreation {
             case TopicPlan.Follow follow -> topic.setAction("mirrored");
             case TopicPlan.Reverse reverse
             when request.getReverse() ->
-                topic.setAction("reverse")
+                topic.setAction(reverse.mayMissTombstones() ? "recopy" : "reverse")
                         .addAllKeptOffsets(reverse.keptOffsets())
-                        .clearNote();
+                        .setNote(
+                                reverse.mayMissTombstones()
+                                        ? "it may have missed tombstones, so it must be deleted here and copied again"
+                                        : "");
             default -> topic.setAction("skip");
         };
     }

@@ -2,11 +2,14 @@ package io.lograft.broker.mirror.runtime;
 
 import io.lograft.broker.log.compact.Throttle;
 import io.lograft.broker.mirror.CopyEvent;
+import io.lograft.broker.mirror.FetchWindows;
 import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.mirror.PartitionCopy;
 import io.lograft.broker.mirror.SourceAnswer;
 import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.broker.mirror.SourceView;
 import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
@@ -15,16 +18,16 @@ import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.ReportCopiesResponse;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Random;
+import java.util.OptionalInt;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -37,9 +40,6 @@ import org.slf4j.LoggerFactory;
 final class MirrorFetcher implements MirrorLoop.Work {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorFetcher.class);
 
-    /** No fetch is sent while appends of more bytes than this wait for their commit. */
-    private static final long APPENDING_BYTES_MAX = 32 << 20;
-
     private static final int WAIT_MS = 500;
 
     /** A fetch that leaves a partition out waits less, because that partition's next fetch comes after it. */
@@ -49,14 +49,18 @@ final class MirrorFetcher implements MirrorLoop.Work {
     private static final long VIEW_RETRY_MS = 500;
     private static final long FILE_RETRY_MS = 5_000;
     private static final long RECONNECT_MS = 60_000;
+    private static final long STORE_TIMES_MS = 2_000;
 
     private final MirrorContext context;
     private final Mirror mirror;
-    private final Throttle throttle;
+
     private final MirrorLoop loop;
-    private final Set<Integer> busyBrokers = new HashSet<>();
-    private final Map<Integer, Long> lastFetchMs = new HashMap<>();
-    private final Random turns = new Random(0);
+    private final FetchWindows windows = new FetchWindows();
+
+    /** In bytes per second; 0 for no limit. */
+    private long rate;
+
+    private Throttle throttle = new Throttle(Double.MAX_VALUE);
     private Map<LedCopy.Key, LedCopy> copies = new LinkedHashMap<>();
 
     /** The copies that the metadata want to run, and the image that says so. */
@@ -70,6 +74,7 @@ final class MirrorFetcher implements MirrorLoop.Work {
     private long connectedAtMs;
     private long heldUntilMs;
     private long reportAtMs;
+    private long storeTimesAtMs;
     private String trouble = "";
     private volatile ReportCopiesResponse report = ReportCopiesResponse.getDefaultInstance();
 
@@ -77,11 +82,10 @@ final class MirrorFetcher implements MirrorLoop.Work {
         this.context = context;
         this.mirror = mirror;
         this.loop = context.loop("mirror", mirror, this);
-        long rate = mirror.throttleBytesPerSecond();
-        throttle = new Throttle(rate > 0 ? rate : Double.MAX_VALUE);
         viewAtMs = nowMs();
         heldUntilMs = viewAtMs;
         reportAtMs = viewAtMs;
+        storeTimesAtMs = viewAtMs;
     }
 
     /** The state of a moment ago. Any thread. */
@@ -102,6 +106,7 @@ final class MirrorFetcher implements MirrorLoop.Work {
             refreshView();
             wanted.forEach(copy -> copy.openIfDue(mirror));
             fetch();
+            storeTimes();
         }
         copies.values().forEach(LedCopy::repeatReportsIfDue);
         publish();
@@ -124,7 +129,11 @@ final class MirrorFetcher implements MirrorLoop.Work {
     }
 
     private void reconcile() {
-        boolean isRunning = image.mirrors().named(mirror.name()).equals(Optional.of(mirror.in(Mirror.State.RUNNING)));
+        Optional<Mirror> running = image.mirrors()
+                .named(mirror.name())
+                .filter(now ->
+                        now.state() == Mirror.State.RUNNING && now.identity().equals(mirror));
+        running.ifPresent(now -> throttleTo(now.throttleBytesPerSecond()));
         Map<LedCopy.Key, LedCopy> former = copies;
         copies = new LinkedHashMap<>();
         wanted = new ArrayList<>();
@@ -137,7 +146,7 @@ final class MirrorFetcher implements MirrorLoop.Work {
                 copies.put(key, copy);
                 boolean hasFailed =
                         link.findings().failures().containsKey(key.id().partition());
-                if (isRunning && link.state() == TopicLink.State.MIRRORING && !hasFailed) {
+                if (running.isPresent() && link.state() == TopicLink.State.MIRRORING && !hasFailed) {
                     wanted.add(copy);
                     isViewStale |= !copy.core().isActive();
                 } else {
@@ -147,6 +156,14 @@ final class MirrorFetcher implements MirrorLoop.Work {
             }
         }
         former.values().forEach(LedCopy::retire);
+    }
+
+    private void throttleTo(long bytesPerSecond) {
+        if (bytesPerSecond != rate) {
+            rate = bytesPerSecond;
+            throttle = new Throttle(rate > 0 ? rate : Double.MAX_VALUE);
+            heldUntilMs = nowMs();
+        }
     }
 
     private List<LedCopy.Key> led(TopicImage topic) {
@@ -228,67 +245,65 @@ final class MirrorFetcher implements MirrorLoop.Work {
     }
 
     private void fetch() {
-        if (!loop.isConnected()
-                || nowMs() < heldUntilMs
-                || wanted.stream().mapToLong(LedCopy::appendingBytes).sum() > APPENDING_BYTES_MAX) {
+        if (!loop.isConnected() || nowMs() < heldUntilMs) {
             return;
         }
-        Map<Integer, List<LedCopy>> byBroker = new HashMap<>();
-        for (LedCopy copy : wanted) {
-            int broker = copy.leader().broker();
-            if (broker >= 0 && !busyBrokers.contains(broker) && copy.core().isActive()) {
-                byBroker.computeIfAbsent(broker, first -> new ArrayList<>()).add(copy);
+        Map<Integer, List<LedCopy>> byBroker = wanted.stream()
+                .filter(copy -> copy.leader().broker() >= 0 && copy.core().isActive())
+                .collect(Collectors.groupingBy(copy -> copy.leader().broker()));
+        // Each mirror has a share of its own, so that a source which hangs takes no memory from the others.
+        long mirrorCount = image.mirrors().all().stream()
+                .filter(each -> each.state() == Mirror.State.RUNNING)
+                .count();
+        FetchWindows.Bounds bounds = new FetchWindows.Bounds(
+                context.settings().fetchBytesMax() / mirrorCount,
+                copies.values().stream().mapToLong(LedCopy::appendingBytes).sum(),
+                byBroker.size(),
+                rate);
+        for (int broker : windows.idle(byBroker.keySet())) {
+            List<LedCopy> led = byBroker.get(broker);
+            // A source fills its answer in the order of the request.
+            List<LedCopy> asking = led.stream()
+                    .filter(copy -> copy.core().nextRead().isPresent())
+                    .sorted(Comparator.comparingLong(LedCopy::servedAtMs))
+                    .toList();
+            if (!asking.isEmpty()) {
+                OptionalInt bytesMax = windows.open(broker, bounds, nowMs());
+                if (bytesMax.isEmpty()) {
+                    return;
+                }
+                fetch(broker, asking, asking.size() < led.size() ? SHORT_WAIT_MS : WAIT_MS, bytesMax.getAsInt());
             }
         }
-        byBroker.forEach(this::fetch);
     }
 
-    private void fetch(int broker, List<LedCopy> led) {
-        // A source fills its answer in the order of the request, so each partition must come first at times.
-        Collections.rotate(led, turns.nextInt(led.size()));
-        List<LedCopy> asking = new ArrayList<>();
-        List<SourceCluster.Read> reads = new ArrayList<>();
-        for (LedCopy copy : led) {
-            copy.core().nextRead().ifPresent(place -> {
-                TopicId sourceId = image.mirrors()
-                        .link(copy.key().id().topic())
-                        .orElseThrow()
-                        .origin()
-                        .topicId();
-                reads.add(new SourceCluster.Read(
-                        copy.key().name(), sourceId, copy.leader().epoch(), place.offset(), place.lastEpoch()));
-                asking.add(copy);
-                copy.on(new CopyEvent.ReadSent());
-            });
-        }
-        if (reads.isEmpty()) {
-            return;
-        }
-        long brokerCount = wanted.stream()
-                .mapToInt(copy -> copy.leader().broker())
-                .distinct()
-                .count();
-        int bytesMax = MirrorFetchSize.of(
-                Runtime.getRuntime().maxMemory() / brokerCount,
-                reads.size(),
-                mirror.throttleBytesPerSecond(),
-                lastFetchMs.getOrDefault(broker, MirrorFetchSize.UNANSWERED));
-        long sentMs = nowMs();
-        busyBrokers.add(broker);
+    private void fetch(int broker, List<LedCopy> asking, int waitMs, int bytesMax) {
+        List<SourceCluster.Read> reads = asking.stream().map(this::nextRead).toList();
+        asking.forEach(copy -> copy.on(new CopyEvent.ReadSent()));
         var unused = loop.source()
-                .fetch(broker, reads, asking.size() < led.size() ? SHORT_WAIT_MS : WAIT_MS, bytesMax)
+                .fetch(broker, reads, waitMs, bytesMax)
                 .thenAccept(answers -> loop.later(() -> {
-                    busyBrokers.remove(broker);
-                    boolean isAnswered = answers.values().stream().anyMatch(SourceAnswer.Records.class::isInstance);
-                    lastFetchMs.put(broker, isAnswered ? nowMs() - sentMs : MirrorFetchSize.UNANSWERED);
+                    windows.close(
+                            broker,
+                            answers.values().stream()
+                                    .mapToLong(SourceAnswer::sizeBytes)
+                                    .sum(),
+                            nowMs());
                     asking.forEach(copy -> answered(copy, answers.get(copy.key().name())));
                 }));
     }
 
+    private SourceCluster.Read nextRead(LedCopy copy) {
+        PartitionCopy.Place place = copy.core().nextRead().orElseThrow();
+        TopicLink link = image.mirrors().link(copy.key().id().topic()).orElseThrow();
+        return new SourceCluster.Read(
+                copy.key().name(), link.origin().topicId(), copy.leader().epoch(), place.offset(), place.lastEpoch());
+    }
+
     private void answered(LedCopy copy, SourceAnswer answer) {
-        copy.on(new CopyEvent.Answered(answer));
+        copy.answered(answer);
         if (answer instanceof SourceAnswer.Records records) {
-            if (mirror.throttleBytesPerSecond() > 0) {
+            if (rate > 0) {
                 long pauseNs = throttle.moved(records.bytes().remaining(), TimeUnit.MILLISECONDS.toNanos(nowMs()));
                 heldUntilMs = nowMs() + TimeUnit.NANOSECONDS.toMillis(pauseNs);
             }
@@ -299,6 +314,35 @@ final class MirrorFetcher implements MirrorLoop.Work {
             // Another cluster may answer at this address next, so nothing is read before a new view.
             copy.unroute(reason);
         }
+    }
+
+    /** Stores when the compacted copies had everything, so that their next leaders notice missed tombstones too. */
+    private void storeTimes() {
+        if (nowMs() < storeTimesAtMs || !context.keepsStandby()) {
+            return;
+        }
+        Map<TopicId, SortedMap<Integer, Long>> times = new TreeMap<>();
+        for (LedCopy copy : wanted) {
+            PartitionId id = copy.key().id();
+            copy.timeToStore()
+                    .ifPresent(wallMs -> times.computeIfAbsent(id.topic(), first -> new TreeMap<>())
+                            .put(id.partition(), wallMs));
+        }
+        storeTimesAtMs = Long.MAX_VALUE;
+        var unused = context.changeAll(times.keySet().stream()
+                        .map(topic -> new MirrorChange.CaughtUp(topic, times.get(topic)))
+                        .toList())
+                .whenCompleteAsync(
+                        (stored, failure) -> {
+                            storeTimesAtMs = nowMs() + STORE_TIMES_MS;
+                            if (failure != null) {
+                                LOG.info(
+                                        "mirror {} stores its progress later: {}",
+                                        mirror.name(),
+                                        MirrorException.of(failure).getMessage());
+                            }
+                        },
+                        loop);
     }
 
     private void publish() {

@@ -20,4 +20,13 @@ public interface MirrorPeers {
 
     /** Fails with GROUP_NOT_EMPTY if the group has members. */
     CompletableFuture<Void> commit(String group, Map<PartitionId, SourceCluster.Position> offsets);
+
+    /** Creates the queue if it is missing. Fails with GROUP_NOT_EMPTY if it has workers. */
+    CompletableFuture<Void> prepareQueue(String queue);
+
+    /** Every record below is finished; -1 if the queue has not started on the partition. */
+    CompletableFuture<Long> queueStart(String queue, PartitionId partition);
+
+    /** Fails with GROUP_NOT_EMPTY if the queue has workers. */
+    CompletableFuture<Void> resetQueue(String queue, Map<PartitionId, Long> starts);
 }

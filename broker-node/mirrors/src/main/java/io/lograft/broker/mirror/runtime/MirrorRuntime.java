@@ -1,10 +1,12 @@
 package io.lograft.broker.mirror.runtime;
 
-import io.lograft.access.AccessRule;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MetricFamily;
 import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.FollowedAccess;
+import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.MirrorProgress;
@@ -17,6 +19,7 @@ import io.lograft.proto.v1.CreateMirrorRequest;
 import io.lograft.proto.v1.CreateMirrorResponse;
 import io.lograft.proto.v1.EndMirrorRequest;
 import io.lograft.proto.v1.EndMirrorResponse;
+import io.lograft.proto.v1.MirrorAccess;
 import io.lograft.proto.v1.MirrorOptions;
 import io.lograft.proto.v1.MirrorStatus;
 import io.lograft.proto.v1.ReportCopiesResponse;
@@ -43,7 +46,7 @@ public final class MirrorRuntime implements AutoCloseable {
     private final Consumer<MirrorLoop> starter;
     private final ChangeOverRuns changeOvers;
 
-    /** By the mirror in its running state, so that a mirror that was deleted and created again gets new threads. */
+    /** By {@link Mirror#identity}, so that a mirror that was deleted and created again gets new threads. */
     private final Map<Mirror, MirrorFetcher> fetchers = new ConcurrentHashMap<>();
 
     private final Map<Mirror, MirrorUpkeep> upkeeps = new ConcurrentHashMap<>();
@@ -79,10 +82,11 @@ public final class MirrorRuntime implements AutoCloseable {
         boolean isKeeper = image.isFirstLive(context.state().self());
         Set<Mirror> open = image.mirrors().all().stream()
                 .filter(mirror -> mirror.state() != Mirror.State.ENDED)
-                .map(mirror -> mirror.in(Mirror.State.RUNNING))
+                .map(Mirror::identity)
                 .collect(Collectors.toSet());
-        Set<Mirror> keptUp = open.stream()
-                .filter(mirror -> isKeeper && image.mirrors().all().contains(mirror))
+        Set<Mirror> keptUp = image.mirrors().all().stream()
+                .filter(mirror -> isKeeper && mirror.state() == Mirror.State.RUNNING)
+                .map(Mirror::identity)
                 .collect(Collectors.toSet());
         retain(fetchers, open, MirrorFetcher::loop);
         retain(upkeeps, keptUp, MirrorUpkeep::loop);
@@ -115,9 +119,10 @@ public final class MirrorRuntime implements AutoCloseable {
         fatal.accept(failure);
     }
 
-    /** {@code addAcls} adds ACLs in the caller's name. */
-    public CreateMirrorResponse create(CreateMirrorRequest request, Function<List<AccessRule>, CommandReply> addAcls) {
-        return new MirrorCreation(context, request, addAcls).run();
+    /** {@code alterAccess} changes ACLs and users in the caller's name. */
+    public CreateMirrorResponse create(
+            CreateMirrorRequest request, Function<MetadataCommand.AlterAccess, CommandReply> alterAccess) {
+        return new MirrorCreation(context, request, alterAccess).run();
     }
 
     /** Of all mirrors if the name is empty. */
@@ -147,6 +152,12 @@ public final class MirrorRuntime implements AutoCloseable {
                         .setKeep(mirror.keepsRecords())
                         .setSchemaRegistryUrl(mirror.source().registryUrl()))
                 .setState(mirror.state().name().toLowerCase(Locale.ROOT))
+                .setAccess(MirrorAccess.valueOf("MIRROR_ACCESS_"
+                        + context.image()
+                                .mirrors()
+                                .progress(mirror.name())
+                                .access()
+                                .scope()))
                 .addAllPartitions(survey.partitions())
                 .setUpkeep(upkeep.mergeFrom(survey.upkeep()))
                 .build();
@@ -171,9 +182,30 @@ public final class MirrorRuntime implements AutoCloseable {
                     case MIRROR_ACTION_PAUSE -> new MirrorChange.Switch(name, Mirror.State.PAUSED);
                     case MIRROR_ACTION_RESUME -> new MirrorChange.Switch(name, Mirror.State.RUNNING);
                     case MIRROR_ACTION_DELETE -> new MirrorChange.Remove(name);
+                    case MIRROR_ACTION_THROTTLE ->
+                        new MirrorChange.SetThrottle(name, request.getThrottleBytesPerSecond());
+                    case MIRROR_ACTION_ACCESS ->
+                        new MirrorChange.FollowAccess(name, readableScope(context.mirror(name), request.getAccess()));
                     case MIRROR_ACTION_UNSPECIFIED, UNRECOGNIZED ->
                         throw new MirrorException(ErrorCode.INVALID_REQUEST, "the request names no known action");
                 }));
+    }
+
+    /** Throws unless the source tells what the scope needs. */
+    private FollowedAccess.Scope readableScope(Mirror mirror, MirrorAccess access) {
+        FollowedAccess.Scope scope = switch (access) {
+            case MIRROR_ACCESS_NONE -> FollowedAccess.Scope.NONE;
+            case MIRROR_ACCESS_ACLS -> FollowedAccess.Scope.ACLS;
+            case MIRROR_ACCESS_USERS -> FollowedAccess.Scope.USERS;
+            case MIRROR_ACCESS_UNSPECIFIED, UNRECOGNIZED ->
+                throw new MirrorException(ErrorCode.INVALID_REQUEST, "the request names no known access");
+        };
+        if (scope == FollowedAccess.Scope.NONE) {
+            return scope;
+        }
+        try (SourceCluster source = context.sources().apply(mirror.source())) {
+            return source.await(AccessSync.read(context, mirror, source, scope)).scope();
+        }
     }
 
     public EndMirrorResponse end(EndMirrorRequest request) {
@@ -192,7 +224,7 @@ public final class MirrorRuntime implements AutoCloseable {
     /** What this broker knows of a mirror. Does not block. */
     public ReportCopiesResponse report(String name) {
         ClusterImage image = context.image();
-        Optional<Mirror> key = image.mirrors().named(name).map(mirror -> mirror.in(Mirror.State.RUNNING));
+        Optional<Mirror> key = image.mirrors().named(name).map(Mirror::identity);
         ReportCopiesResponse.Builder report = key.map(fetchers::get)
                 .map(fetcher -> fetcher.report().toBuilder())
                 .orElseGet(() -> ReportCopiesResponse.newBuilder().setMetadataIndex(image.index()));
@@ -217,7 +249,10 @@ public final class MirrorRuntime implements AutoCloseable {
                     mirror.name());
             failures.add(led.stream().filter(copy -> hasFailed(image, copy)).count(), mirror.name());
         });
-        return seconds.text() + records.text() + failures.text();
+        MetricFamily ages = new MetricFamily(Metric.MIRROR_SYNC_AGE);
+        upkeeps.forEach((mirror, upkeep) ->
+                upkeep.agesMs().forEach((part, ageMs) -> ages.add(ageMs / 1_000.0, mirror.name(), part)));
+        return seconds.text() + records.text() + failures.text() + ages.text();
     }
 
     private static boolean hasFailed(ClusterImage image, CopyStatus copy) {

@@ -102,6 +102,7 @@ record MirrorSurvey(List<CopyStatus> partitions, UpkeepStatus upkeep, boolean is
                         CopyStates.partition(copy),
                         copy.getState(),
                         copy.getEndOffset(),
+                        copy.getSourceEndOffset(),
                         copy.getLagMs(),
                         copy.getNote()))
                 .toList();

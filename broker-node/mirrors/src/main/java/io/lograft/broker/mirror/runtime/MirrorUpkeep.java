@@ -13,21 +13,27 @@ import io.lograft.model.Amount;
 import io.lograft.proto.v1.UpkeepStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Copies a mirror's topics and its groups' offsets at intervals, on one broker of the cluster. Owned by: its own loop,
+ * Copies a mirror's topics, offsets, ACLs and users at intervals, on one broker of the cluster. Owned by: its own loop,
  * but for the methods that say "any thread".
  */
 final class MirrorUpkeep implements MirrorLoop.Work {
     private static final int NOTES_MAX = 100;
+    private static final String OFFSETS = "offsets";
+    private static final String TOPICS = "topics";
+    private static final String ACCESS = "access";
 
     /** A copy that keeps up has reached a reading of the offsets after this time. */
     private static final long COMMIT_DELAY_MS = 400;
@@ -46,6 +52,11 @@ final class MirrorUpkeep implements MirrorLoop.Work {
     private volatile List<String> topicNotes = List.of();
     private volatile List<String> schemaNotes = List.of();
     private volatile List<String> readNotes = List.of();
+    private volatile List<String> accessNotes = List.of();
+
+    /** When each part was last copied in full, or else when this broker took over. */
+    private final Map<String, Long> copiedAtMs = new ConcurrentSkipListMap<>();
+
     private volatile Offsets offsets = new Offsets(OptionalLong.empty(), 0, List.of());
 
     /** The selected topics that the mirror is not going to create. No offset waits for them. */
@@ -55,6 +66,7 @@ final class MirrorUpkeep implements MirrorLoop.Work {
     private CompletableFuture<?> schemaCopy = CompletableFuture.completedFuture(null);
     private long topicsAtMs;
     private long readAtMs;
+    private long accessAtMs;
     private long commitAtMs = NEVER;
 
     MirrorUpkeep(MirrorContext context, Mirror mirror) {
@@ -64,6 +76,8 @@ final class MirrorUpkeep implements MirrorLoop.Work {
         this.offsetSync = new OffsetSync(context, mirror, loop);
         this.topicsAtMs = nowMs();
         this.readAtMs = topicsAtMs;
+        this.accessAtMs = topicsAtMs;
+        Stream.of(OFFSETS, TOPICS, ACCESS).forEach(part -> copiedAtMs.put(part, topicsAtMs));
     }
 
     MirrorLoop loop() {
@@ -75,7 +89,7 @@ final class MirrorUpkeep implements MirrorLoop.Work {
         Offsets last = offsets;
         UpkeepStatus.Builder status = UpkeepStatus.newBuilder()
                 .setGroupCount(last.groupCount())
-                .addAllNotes(Stream.of(readNotes, last.notes(), schemaNotes, topicNotes)
+                .addAllNotes(Stream.of(accessNotes, readNotes, last.notes(), schemaNotes, topicNotes)
                         .flatMap(List::stream)
                         .limit(NOTES_MAX)
                         .toList());
@@ -83,12 +97,21 @@ final class MirrorUpkeep implements MirrorLoop.Work {
         return status.build();
     }
 
+    /** The age of each part that is copied. Any thread. */
+    SortedMap<String, Long> agesMs() {
+        SortedMap<String, Long> ages = new TreeMap<>();
+        copiedAtMs.forEach((part, atMs) -> ages.put(part, nowMs() - atMs));
+        return ages;
+    }
+
     @Override
     public long turn() {
         // The one that is overdue the longest comes first, so that a slow source holds none of them up for ever.
-        long dueMs = Math.min(commitAtMs, Math.min(topicsAtMs, readAtMs));
+        long dueMs = Math.min(Math.min(commitAtMs, accessAtMs), Math.min(topicsAtMs, readAtMs));
         if (!isBusy && nowMs() >= dueMs) {
-            if (dueMs == topicsAtMs) {
+            if (dueMs == accessAtMs) {
+                copyAccess();
+            } else if (dueMs == topicsAtMs) {
                 copySchemas();
                 copyTopics();
             } else if (dueMs == commitAtMs) {
@@ -112,6 +135,16 @@ final class MirrorUpkeep implements MirrorLoop.Work {
         }
     }
 
+    private void copyAccess() {
+        start(
+                () -> AccessSync.follow(context, mirror, loop).thenRun(() -> {
+                    accessNotes = List.of();
+                    copiedAtMs.put(ACCESS, nowMs());
+                }),
+                trouble -> accessNotes = List.of("changes of ACLs and users are not copied now: " + trouble),
+                () -> accessAtMs = nowMs() + context.settings().topicsInterval().toMillis());
+    }
+
     private void copyTopics() {
         start(
                 () -> {
@@ -123,6 +156,9 @@ final class MirrorUpkeep implements MirrorLoop.Work {
                                             refusals -> {
                                                 topicNotes = sync.notes(refusals);
                                                 leftOut = sync.leftOut();
+                                                if (refusals.isEmpty()) {
+                                                    copiedAtMs.put(TOPICS, nowMs());
+                                                }
                                             },
                                             loop));
                 },
@@ -187,6 +223,7 @@ final class MirrorUpkeep implements MirrorLoop.Work {
         Offsets last = outcome.readAtMs().isPresent()
                 ? new Offsets(outcome.readAtMs(), outcome.groupCount(), List.of())
                 : offsets;
+        outcome.readAtMs().ifPresent(atMs -> copiedAtMs.put(OFFSETS, atMs));
         List<String> notes = new ArrayList<>(outcome.notes());
         boolean isLate = last.readAtMs().isEmpty()
                 || nowMs() - last.readAtMs().getAsLong()

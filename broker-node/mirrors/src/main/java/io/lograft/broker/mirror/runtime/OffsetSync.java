@@ -1,5 +1,6 @@
 package io.lograft.broker.mirror.runtime;
 
+import io.lograft.broker.concurrent.Futures;
 import io.lograft.broker.mirror.CopyReport;
 import io.lograft.broker.mirror.GroupOffsetPolicy;
 import io.lograft.broker.mirror.GroupsAtRisk;
@@ -7,10 +8,12 @@ import io.lograft.broker.mirror.MirrorException;
 import io.lograft.broker.mirror.NameFilter;
 import io.lograft.broker.mirror.OffsetBarrier;
 import io.lograft.broker.mirror.OffsetBarrier.Reading;
+import io.lograft.broker.mirror.QueueCopy;
 import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.broker.mirror.SourceCluster.GroupState;
 import io.lograft.broker.mirror.SourceCluster.Position;
 import io.lograft.broker.mirror.SourceView;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.control.TopicRules;
 import io.lograft.metadata.image.ClusterImage;
@@ -32,9 +35,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
- * Copies the committed offsets of a source's groups to their coordinators here, once the {@link OffsetBarrier} lets them
+ * Copies the committed offsets of a source's groups, and the starts of its queues, once the {@link OffsetBarrier} lets them
  * pass. Owned by: its loop, on which its futures complete. They fail if a later try may copy more.
  */
 final class OffsetSync {
@@ -58,6 +62,7 @@ final class OffsetSync {
     private final MirrorContext context;
     private final Mirror mirror;
     private final MirrorLoop loop;
+    private final QueueSync queueSync;
     private final GroupOffsetPolicy policy = new GroupOffsetPolicy();
     private final OffsetBarrier barrier = new OffsetBarrier();
     private List<String> notesOnSource = List.of();
@@ -66,6 +71,7 @@ final class OffsetSync {
         this.context = context;
         this.mirror = mirror;
         this.loop = loop;
+        this.queueSync = new QueueSync(context, loop);
     }
 
     /** The selected groups of all the source's brokers. */
@@ -73,20 +79,33 @@ final class OffsetSync {
             Mirror mirror, SourceCluster source, SourceView view) {
         NameFilter filter = new NameFilter(mirror.selection());
         SortedMap<String, GroupState> groups = new TreeMap<>();
-        return CompletableFuture.allOf(view.brokers().stream()
-                        .map(broker ->
-                                source.groups(broker, filter::takesGroup).thenAccept(found -> groups.putAll(found)))
-                        .toArray(CompletableFuture[]::new))
-                .thenApply(done -> groups);
+        Map<Integer, Map<String, GroupState>> queues = new TreeMap<>();
+        return Futures.all(view.brokers().stream()
+                        .map(broker -> source.groups(broker, filter::takesGroup)
+                                .thenAccept(found -> found.forEach((name, group) -> {
+                                    boolean isQueue = group.kind() == GroupState.Kind.QUEUE;
+                                    (isQueue ? queues.computeIfAbsent(broker, first -> new TreeMap<>()) : groups)
+                                            .put(name, group);
+                                })))
+                        .toList())
+                // A redrive lowers a queue's start and then commits its position in a group, so the queues come last.
+                .thenCompose(listed -> Futures.all(queues.keySet().stream()
+                        .map(broker -> source.queues(broker, queues.get(broker)))
+                        .toList()))
+                .thenApply(described -> {
+                    described.forEach(found -> groups.putAll(found));
+                    return groups;
+                });
     }
 
     /** Sentences about the groups that cannot be copied. */
-    static List<String> notesOn(SortedMap<String, GroupState> groups) {
+    static List<String> notesOn(MirrorContext context, SortedMap<String, GroupState> groups) {
         List<String> notes = new ArrayList<>();
         // A worker that comes here after a promotion would otherwise create its queue again, and repeat all its work.
         names(groups, GroupState.Kind.QUEUE)
+                .filter(queues -> !context.keepsStandby())
                 .ifPresent(queues -> notes.add("the source's queues (share groups) are not copied: " + queues
-                        + ". Before their workers move here, run queue create and queue reset"));
+                        + ". That needs metadata version " + MetadataVersion.BROKER_HEALTH));
         names(groups, GroupState.Kind.FORBIDDEN)
                 .ifPresent(forbidden -> notes.add(
                         "offsets are not copied for groups that the mirror's user may not describe at the source: "
@@ -118,7 +137,7 @@ final class OffsetSync {
                     return new SourceTopics(mirror, source, ids.keySet())
                             .offsets(view, SourceCluster.Edge.HIGH_WATERMARK)
                             .thenAccept(ends -> {
-                                notesOnSource = notesOn(groups);
+                                notesOnSource = notesOn(context, groups);
                                 barrier.add(new Reading(startMs, groups, ends, ids));
                             });
                 }));
@@ -132,24 +151,37 @@ final class OffsetSync {
         List<TopicPartition> behind =
                 barrier.waiting().map(reading -> reading.behind(copies)).orElse(List.of());
         List<String> notes = new ArrayList<>(notesOnSource);
-        if (reached.isEmpty()) {
-            return CompletableFuture.completedFuture(new Outcome(OptionalLong.empty(), 0, List.of(), behind, notes));
-        }
-        Map<TopicPartition, Long> ends = copies.endsFor(reached.get());
-        SortedMap<String, GroupState> groups = new TreeMap<>(reached.get().groups());
-        groups.values()
-                .removeIf(group ->
-                        Collections.disjoint(ends.keySet(), group.offsets().keySet()));
-        policy.retain(groups.keySet());
-        List<String> activeAtSource = groups.keySet().stream()
-                .filter(name -> groups.get(name).hasMembers())
-                .toList();
-        return forEach(groups, (name, group) -> commit(image, name, policy.due(name, group.offsets(), ends, nowMs())))
-                .thenApply(refusals -> {
-                    notes.addAll(notesOnRefusals(refusals));
-                    return new Outcome(
-                            OptionalLong.of(reached.get().atMs()), groups.size(), activeAtSource, behind, notes);
-                });
+        SortedMap<String, QueueCopy> queues =
+                context.keepsStandby() ? QueueCopy.all(image, barrier, copies) : new TreeMap<>();
+        SortedMap<String, Supplier<CompletableFuture<Void>>> commits = new TreeMap<>();
+        List<String> activeAtSource = new ArrayList<>();
+        reached.ifPresent(reading -> {
+            Map<TopicPartition, Long> ends = copies.endsFor(reading);
+            reading.groups().forEach((name, group) -> {
+                boolean isCopied =
+                        !Collections.disjoint(ends.keySet(), group.offsets().keySet());
+                if (isCopied && group.kind() == GroupState.Kind.CONSUMERS) {
+                    commits.put(name, () -> commit(image, name, policy.due(name, group.offsets(), ends, nowMs())));
+                }
+                if (isCopied && group.hasMembers()) {
+                    activeAtSource.add(name);
+                }
+            });
+            policy.retain(commits.keySet());
+        });
+        queues.forEach((name, queue) -> {
+            commits.put(name, () -> queueSync.copy(name, queue));
+            notes.addAll(queue.notes());
+        });
+        return forEach(commits, (name, commit) -> commit.get()).thenApply(refusals -> {
+            notes.addAll(notesOnRefusals(refusals));
+            return new Outcome(
+                    reached.stream().mapToLong(Reading::atMs).findFirst(),
+                    commits.size(),
+                    activeAtSource,
+                    behind,
+                    notes);
+        });
     }
 
     private CompletableFuture<Void> commit(ClusterImage image, String group, Map<TopicPartition, Position> due) {
@@ -210,13 +242,13 @@ final class OffsetSync {
         ClusterImage image = context.image();
         GroupsAtRisk atRisk = new GroupsAtRisk();
         barrier.overtaken(OffsetBarrier.copies(image, reports))
-                .ifPresent(
-                        reading -> reading.groups().keySet().forEach(group -> atRisk.add(reading, group, any -> true)));
+                .ifPresent(reading ->
+                        consumers(reading).keySet().forEach(group -> atRisk.add(reading, group, any -> true)));
         Optional<Reading> waiting = barrier.waiting();
         if (waiting.isEmpty()) {
             return CompletableFuture.completedFuture(atRisk);
         }
-        return forEach(waiting.get().groups(), (name, group) -> {
+        return forEach(consumers(waiting.get()), (name, group) -> {
                     // The policy's memory spares most of the calls.
                     boolean hasAll = group.offsets().keySet().stream()
                             .allMatch(partition ->
@@ -230,12 +262,19 @@ final class OffsetSync {
                 .thenApply(refusals -> atRisk);
     }
 
+    /** A queue is never at risk, because {@link QueueCopy} rewinds it. */
+    private static SortedMap<String, GroupState> consumers(Reading reading) {
+        SortedMap<String, GroupState> groups = new TreeMap<>(reading.groups());
+        groups.values().removeIf(group -> group.kind() != GroupState.Kind.CONSUMERS);
+        return groups;
+    }
+
     /** Acts on one group after the other. Returns the lasting refusals, or fails at the end with one that may pass. */
-    private CompletableFuture<SortedMap<String, MirrorException>> forEach(
-            SortedMap<String, GroupState> groups, BiFunction<String, GroupState, CompletableFuture<Void>> action) {
+    private <T> CompletableFuture<SortedMap<String, MirrorException>> forEach(
+            SortedMap<String, T> groups, BiFunction<String, T, CompletableFuture<Void>> action) {
         SortedMap<String, MirrorException> refusals = new TreeMap<>();
         CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
-        for (Map.Entry<String, GroupState> group : groups.entrySet()) {
+        for (Map.Entry<String, T> group : groups.entrySet()) {
             done = done.thenCompose(before -> action.apply(group.getKey(), group.getValue()))
                     .handleAsync(
                             (nothing, failure) -> {

@@ -19,4 +19,7 @@ public interface SourceSchemas {
 
     /** Completes once this cluster has the schemas that these records use. It only reads the batches. */
     CompletableFuture<Void> copyFor(String topic, List<RecordBatch> batches);
+
+    /** Lets the ids of new schemas here jump past those that the source may have given. It does not ask the source. */
+    CompletableFuture<Void> skipIds(int jumpCount);
 }

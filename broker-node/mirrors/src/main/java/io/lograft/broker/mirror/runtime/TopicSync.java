@@ -14,8 +14,10 @@ import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +33,7 @@ final class TopicSync {
     private final Mirror mirror;
     private final SourceView view;
     private final SortedMap<String, TopicPlan> plans = new TreeMap<>();
+    private final Map<String, List<OffsetGaps>> gaps = new HashMap<>();
 
     /** Reads the topics' settings from the source, and changes nothing yet. */
     static CompletableFuture<TopicSync> read(
@@ -57,7 +60,15 @@ final class TopicSync {
             SourceView.Topic topic = view.topics().get(name);
             Optional<TopicLink> link =
                     LinkSettings.parse(topic.id(), settings.get(name).values());
-            plans.put(name, TopicPlan.of(image, mirror, view, new TopicPlan.Offer(topic, settings.get(name), link)));
+            gaps.put(name, LinkSettings.parseGaps(settings.get(name).values()));
+            plans.put(
+                    name,
+                    TopicPlan.of(
+                            image,
+                            mirror,
+                            view,
+                            new TopicPlan.Offer(topic, settings.get(name), link),
+                            context.clock().wallMs()));
         }
     }
 
@@ -149,8 +160,19 @@ final class TopicSync {
                         context.random().getAsLong(),
                         context.clock().wallMs()))));
             }
+            changeOfGaps(name).ifPresent(commands::add);
         }
         return commands;
+    }
+
+    private Optional<MetadataCommand> changeOfGaps(String name) {
+        List<OffsetGaps> wanted = gaps.get(name);
+        return context.image()
+                .topic(name)
+                .filter(topic -> context.keepsStandby()
+                        && !wanted.isEmpty()
+                        && !wanted.equals(topic.growth().offsetGaps()))
+                .map(topic -> new MetadataCommand.AlterMirror(new MirrorChange.CopyGaps(topic.id(), wanted)));
     }
 
     /** The notes of the plans and the refusals of {@link #apply}, as sentences. */

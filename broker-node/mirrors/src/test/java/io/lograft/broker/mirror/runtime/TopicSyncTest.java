@@ -56,11 +56,13 @@ final class TopicSyncTest {
             broker -> Optional.empty(),
             address -> source,
             mirrored -> Optional.empty(),
+            null,
             new MirrorContext.Settings(
                     new TopicDefaults(1, 1, 1, FlushMode.COMMIT),
                     Map.of("remote.storage.enable", "true"),
                     Duration.ZERO,
-                    Duration.ZERO),
+                    Duration.ZERO,
+                    0),
             Clock.SYSTEM,
             new Random(1)::nextLong);
     private boolean refusesTopics;
@@ -134,6 +136,32 @@ final class TopicSyncTest {
         sourceHasMirrored("failed-over", "8,9");
 
         assertThat(keptOffsets()).containsExactly(8L, 0L);
+    }
+
+    @Test
+    void theWayBackKeepsACompactedTopicOnlyWhileTheSourceHasAllTombstonesSince() {
+        context.change(new MirrorChange.CaughtUp(orders(), new TreeMap<>(Map.of(0, 1_000L, 1, 2_000L))))
+                .join();
+        end(3, 4);
+        settings.putAll(LinkSettings.of(metadata.image(), orders()));
+        sourceHasMirrored("promoted", "8,9");
+        assertThat(((TopicPlan.Reverse) plan()).mayMissTombstones()).isFalse();
+
+        settings.put("cleanup.policy", "compact");
+        assertThat(((TopicPlan.Reverse) plan()).mayMissTombstones()).isTrue();
+
+        settings.put("delete.retention.ms", Long.toString(Long.MAX_VALUE));
+        assertThat(((TopicPlan.Reverse) plan()).mayMissTombstones()).isFalse();
+        assertThat(((TopicPlan.Reverse) plan()).caughtUpAtMs()).isEqualTo(Map.of(0, 1_000L, 1, 1_000L));
+    }
+
+    @Test
+    void aCopyGetsTheGapsOfItsSource() {
+        settings.put("offset.gaps", "5,2000000000;");
+
+        assertThat(sync(FIRST).apply().join()).isEmpty();
+
+        assertThat(LinkSettings.of(metadata.image(), orders())).containsEntry("offset.gaps", "5,2000000000;");
     }
 
     private void sourceHasMirrored(String state, String endOffsets) {

@@ -75,7 +75,8 @@ final class VerificationTest {
                 id -> Optional.empty(),
                 address -> source(),
                 mirrored -> Optional.empty(),
-                new MirrorContext.Settings(DEFAULTS, Map.of(), Duration.ZERO, Duration.ZERO),
+                null,
+                new MirrorContext.Settings(DEFAULTS, Map.of(), Duration.ZERO, Duration.ZERO, 0),
                 broker,
                 new Random(1)::nextLong);
         context.change(new MirrorChange.Define(new Mirror(

@@ -270,13 +270,20 @@ final class RpcRules {
         users(MirrorServiceGrpc.getCreateMirrorMethod())
                 .onCluster(ALTER)
                 .checks((call, request) -> {
-                    if (request.getAcls()) {
+                    if (request.getAcls() || request.getUsers()) {
                         call.demand(ALTER_ACCESS, Resource.CLUSTER);
                     }
                 })
                 .changesMetadata();
         users(MirrorServiceGrpc.getDescribeMirrorsMethod()).onCluster(DESCRIBE);
-        users(MirrorServiceGrpc.getAlterMirrorMethod()).onCluster(ALTER).changesMetadata();
+        users(MirrorServiceGrpc.getAlterMirrorMethod())
+                .onCluster(ALTER)
+                .checks((call, request) -> {
+                    if (request.hasAccess()) {
+                        call.demand(ALTER_ACCESS, Resource.CLUSTER);
+                    }
+                })
+                .changesMetadata();
         users(MirrorServiceGrpc.getEndMirrorMethod()).onCluster(ALTER).changesMetadata();
         // It reads the source with the mirror's credentials.
         users(MirrorServiceGrpc.getVerifyMirrorMethod()).onCluster(ALTER);

@@ -22,7 +22,6 @@ import io.lograft.proto.v1.ReportCopiesRequest;
 import io.lograft.proto.v1.ReportCopiesResponse;
 import io.lograft.proto.v1.VerifyMirrorRequest;
 import io.lograft.proto.v1.VerifyMirrorResponse;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -47,12 +46,22 @@ public final class MirrorServiceApi extends MirrorServiceGrpc.MirrorServiceImplB
     @Override
     public void createMirror(CreateMirrorRequest request, StreamObserver<CreateMirrorResponse> client) {
         Optional<Caller> caller = Callers.current();
-        serve(
-                client,
-                () -> mirrors.create(
-                        request,
-                        acls -> access.alter(caller.orElseThrow(), acls, List.of())
-                                .join()));
+        serve(client, () -> {
+            if ((request.getAcls() || request.getUsers()) && !request.getValidateOnly()) {
+                checkMayChangeAccess(caller.orElseThrow());
+            }
+            return mirrors.create(
+                    request,
+                    change -> access.alter(caller.orElseThrow(), change.put(), change.remove())
+                            .join());
+        });
+    }
+
+    /** The brokers later change ACLs and users on this caller's word. */
+    private static void checkMayChangeAccess(Caller caller) {
+        AccessChanges.refusalOf(caller).ifPresent(refusal -> {
+            throw new MirrorException(refusal.code(), refusal.message());
+        });
     }
 
     @Override
@@ -66,7 +75,11 @@ public final class MirrorServiceApi extends MirrorServiceGrpc.MirrorServiceImplB
 
     @Override
     public void alterMirror(AlterMirrorRequest request, StreamObserver<AlterMirrorResponse> client) {
+        Optional<Caller> caller = Callers.current();
         serve(client, () -> {
+            if (request.hasAccess()) {
+                checkMayChangeAccess(caller.orElseThrow());
+            }
             mirrors.alter(request);
             return AlterMirrorResponse.getDefaultInstance();
         });

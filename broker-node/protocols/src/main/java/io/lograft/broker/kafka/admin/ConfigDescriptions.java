@@ -1,9 +1,14 @@
 package io.lograft.broker.kafka.admin;
 
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
+import io.lograft.broker.access.Caller;
 import io.lograft.broker.kafka.connection.Call;
 import io.lograft.broker.kafka.connection.RequestHandler;
+import io.lograft.broker.kafka.mapping.AccessExport;
 import io.lograft.broker.kafka.mapping.KafkaCluster;
 import io.lograft.broker.kafka.mapping.KafkaFields;
+import io.lograft.broker.service.AccessChanges;
 import io.lograft.broker.service.LinkSettings;
 import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.service.SettingSources.Layered;
@@ -44,7 +49,12 @@ public final class ConfigDescriptions implements RequestHandler {
             DescribeConfigsResult result = new DescribeConfigsResult()
                     .setResourceType(resource.resourceType())
                     .setResourceName(resource.resourceName());
-            describe(resource, result);
+            if (resource.resourceType() == AccessExport.RESOURCE_TYPE
+                    && request.resources().size() == 1) {
+                exportAccess(call.caller(), result);
+            } else {
+                describe(resource, result);
+            }
             // KafkaJS and Sarama ask for all settings by an empty list.
             if (resource.configurationKeys() != null
                     && !resource.configurationKeys().isEmpty()) {
@@ -60,6 +70,20 @@ public final class ConfigDescriptions implements RequestHandler {
             response.results().add(result);
         }
         call.answer(response);
+    }
+
+    /** It has the hashes of all passwords, so the right is demanded even where ACLs are not enforced yet. */
+    private void exportAccess(Caller caller, DescribeConfigsResult result) {
+        boolean isAllowed = AccessChanges.refusalOf(caller).isEmpty()
+                && caller.gatekeeper()
+                        .rights()
+                        .decide(caller.identity(), Operation.ALTER_ACCESS, Resource.CLUSTER)
+                        .isAllowed();
+        if (isAllowed) {
+            result.setConfigs(AccessExport.write(cluster.image().access().values()));
+        } else {
+            refuse(result, Errors.CLUSTER_AUTHORIZATION_FAILED, "this needs a user who may change users and ACLs");
+        }
     }
 
     private void describe(DescribeConfigsResource resource, DescribeConfigsResult result) {

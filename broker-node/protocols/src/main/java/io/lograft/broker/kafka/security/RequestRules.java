@@ -15,6 +15,7 @@ import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.kafka.connection.Call;
+import io.lograft.broker.kafka.mapping.AccessExport;
 import io.lograft.broker.kafka.mapping.KafkaCluster;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaFields;
@@ -145,7 +146,11 @@ public record RequestRules(Call call) {
                 Denials.each(
                         call,
                         DescribeConfigsRequestData::resources,
-                        owner -> ofSettings(DESCRIBE_CONFIGS, owner.resourceType(), owner.resourceName(), () -> ""),
+                        owner -> ofSettings(
+                                owner.resourceType() == AccessExport.RESOURCE_TYPE ? ALTER_ACCESS : DESCRIBE_CONFIGS,
+                                owner.resourceType(),
+                                owner.resourceName(),
+                                () -> ""),
                         DescribeConfigsResponseData::results);
             case ALTER_CONFIGS ->
                 Denials.each(

@@ -1,5 +1,7 @@
 package io.lograft.broker.kafka.source;
 
+import io.lograft.access.AccessEntry;
+import io.lograft.broker.kafka.mapping.AccessExport;
 import io.lograft.broker.kafka.security.AclHandlers;
 import io.lograft.broker.mirror.MirrorException;
 import io.lograft.broker.mirror.SourceAnswer;
@@ -61,12 +63,14 @@ public final class KafkaSourceCluster implements SourceCluster {
 
     private final SourceConnections connections;
     private final List<Node> bootstrap;
+    private final boolean hasTls;
     private Map<Integer, Node> brokers = Map.of();
 
     /** Connects on first use. Throws {@link MirrorException} if the content of the source's file cannot be used. */
     public KafkaSourceCluster(Mirror.Source source, Map<String, String> configFile) {
         SourceProperties properties = new SourceProperties(source, configFile);
         bootstrap = properties.bootstrap();
+        hasTls = properties.hasTls();
         connections = new SourceConnections(properties);
     }
 
@@ -189,13 +193,7 @@ public final class KafkaSourceCluster implements SourceCluster {
         Map<String, Settings> found = new HashMap<>();
         topics.forEach(topic -> found.put(topic, new Settings(Map.of(), Set.of(), "the source leaves them out")));
         return inParts(List.copyOf(topics), TOPICS_PER_REQUEST, part -> {
-                    DescribeConfigsRequestData request = new DescribeConfigsRequestData();
-                    part.forEach(topic -> request.resources()
-                            .add(new DescribeConfigsRequestData.DescribeConfigsResource()
-                                    .setResourceType(ConfigResource.Type.TOPIC.id())
-                                    .setResourceName(topic)
-                                    .setConfigurationKeys(null)));
-                    return ask(broker, new DescribeConfigsRequest.Builder(request), DescribeConfigsResponse.class)
+                    return ask(broker, describing(ConfigResource.Type.TOPIC.id(), part), DescribeConfigsResponse.class)
                             .thenAccept(response -> response.data()
                                     .results()
                                     .forEach(result -> found.replace(result.resourceName(), settingsOf(result))));
@@ -203,7 +201,17 @@ public final class KafkaSourceCluster implements SourceCluster {
                 .thenApply(done -> found);
     }
 
-    private static Settings settingsOf(DescribeConfigsResult result) {
+    static DescribeConfigsRequest.Builder describing(byte type, List<String> names) {
+        DescribeConfigsRequestData request = new DescribeConfigsRequestData();
+        names.forEach(name -> request.resources()
+                .add(new DescribeConfigsRequestData.DescribeConfigsResource()
+                        .setResourceType(type)
+                        .setResourceName(name)
+                        .setConfigurationKeys(null)));
+        return new DescribeConfigsRequest.Builder(request);
+    }
+
+    static Settings settingsOf(DescribeConfigsResult result) {
         Errors error = Errors.forCode(result.errorCode());
         Settings settings = new Settings(
                 new TreeMap<>(), new HashSet<>(), error == Errors.NONE ? "" : refusal(error, "DescribeConfigs"));
@@ -249,6 +257,37 @@ public final class KafkaSourceCluster implements SourceCluster {
     @Override
     public CompletableFuture<Map<String, GroupState>> groups(int broker, Predicate<String> selected) {
         return node(broker).thenCompose(node -> new SourceGroups(connections, node).read(selected));
+    }
+
+    @Override
+    public CompletableFuture<Map<String, GroupState>> queues(int broker, Map<String, GroupState> listed) {
+        return node(broker).thenCompose(node -> new SourceQueues(connections, node).read(listed));
+    }
+
+    @Override
+    public CompletableFuture<List<AccessEntry>> users(int broker) {
+        if (!hasTls) {
+            return CompletableFuture.failedFuture(new MirrorException(
+                    ErrorCode.INVALID_CONFIG, "users are copied only over TLS, which needs --from-config"));
+        }
+        return ask(broker, describing(AccessExport.RESOURCE_TYPE, List.of("")), DescribeConfigsResponse.class)
+                .thenApply(response -> usersOf(response.data().results()));
+    }
+
+    private static List<AccessEntry> usersOf(List<DescribeConfigsResult> results) {
+        Errors error = results.isEmpty()
+                ? Errors.INVALID_REQUEST
+                : Errors.forCode(results.getFirst().errorCode());
+        if (error != Errors.NONE) {
+            throw MirrorException.ofSource(
+                    refusal(error, "the list of users")
+                            + ". It must be a Lograft 0.5.0 or later, where the mirror's user has an ACL for alter on the cluster");
+        }
+        try {
+            return AccessExport.read(results.getFirst().configs());
+        } catch (IllegalArgumentException unknownHere) {
+            throw MirrorException.ofSource("the source's users have no form here: " + unknownHere.getMessage());
+        }
     }
 
     @Override

@@ -24,6 +24,9 @@ final class SourceFetch extends AbstractRequest.Builder<FetchRequest> {
     private static final short LAST_WITH_NAMES = 12;
     private static final short FIRST_WITH_LAST_EPOCH = 12;
 
+    /** A partition's loop appends its part of an answer in one turn. */
+    private static final int PARTITION_BYTES_MAX = 8 << 20;
+
     private final List<SourceCluster.Read> reads;
     private final int waitMs;
     private final int bytesMax;
@@ -62,7 +65,7 @@ final class SourceFetch extends AbstractRequest.Builder<FetchRequest> {
                             .setCurrentLeaderEpoch(read.leaderEpoch())
                             .setFetchOffset(read.offset())
                             .setLastFetchedEpoch(version >= FIRST_WITH_LAST_EPOCH ? read.lastEpoch() : -1)
-                            .setPartitionMaxBytes(bytesMax / Math.min(reads.size(), 4)));
+                            .setPartitionMaxBytes(Math.min(bytesMax, PARTITION_BYTES_MAX)));
         }
         return new FetchRequest(request, version);
     }

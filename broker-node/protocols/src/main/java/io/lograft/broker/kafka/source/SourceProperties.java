@@ -82,6 +82,13 @@ final class SourceProperties {
         return all;
     }
 
+    boolean hasTls() {
+        return settings.getOrDefault(ClientFile.PROTOCOL, "")
+                .strip()
+                .toUpperCase(Locale.ROOT)
+                .endsWith("SSL");
+    }
+
     String clientId() {
         return settings.getOrDefault(CommonClientConfigs.CLIENT_ID_CONFIG, "lograft-mirror");
     }

@@ -13,6 +13,7 @@ import io.lograft.broker.replica.PartitionConfiguration;
 import io.lograft.broker.replica.PartitionReplica;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaEvent;
+import io.lograft.broker.validation.WriteBan;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.OffsetGaps;
 import io.lograft.record.BatchHeader;
@@ -58,6 +59,9 @@ public final class RemotePart {
     private CleanupConfig cleanup;
     private boolean isStopped;
 
+    /** A mirror copies its gaps, and may still lack the records before them. */
+    private boolean isMirrored;
+
     /** The configuration in which this replica is to lead, while it may not yet; else null. */
     private volatile PartitionConfiguration held;
 
@@ -86,6 +90,7 @@ public final class RemotePart {
     PartitionConfiguration configure(ReplicaSpec newer) {
         spec = newer.remote();
         gaps = newer.gaps();
+        isMirrored = newer.produce().ban().filter(WriteBan::isMirrored).isPresent();
         cleanup = newer.log().cleanup();
         partition.log().remoteChanged(spec.readable());
         PartitionConfiguration wanted = newer.configuration();
@@ -119,7 +124,7 @@ public final class RemotePart {
     }
 
     private boolean isGapDue() {
-        return !lacksUploads() && partition.log().logEndOffset() < gaps.floor();
+        return !isMirrored && !lacksUploads() && partition.log().logEndOffset() < gaps.floor();
     }
 
     private boolean hasUploadsFor(int leaderEpoch) {

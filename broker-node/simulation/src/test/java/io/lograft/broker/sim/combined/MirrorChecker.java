@@ -2,6 +2,8 @@ package io.lograft.broker.sim.combined;
 
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
+import io.lograft.broker.queue.QueueCommand;
+import io.lograft.broker.queue.QueueReport;
 import io.lograft.broker.service.read.ReadStart;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimulationFailure;
@@ -80,6 +82,10 @@ final class MirrorChecker {
             }
             openAudits.add(source.group);
             checkGroup(isPromoted, ending);
+            id(source.input).ifPresent(id -> {
+                openAudits.add(source.queue);
+                checkQueue(id, isPromoted);
+            });
         }
         return openAudits.isEmpty()
                 ? Optional.empty()
@@ -97,10 +103,20 @@ final class MirrorChecker {
     }
 
     private void read(TopicPartition partition, PartitionId id, long offset, SortedMap<Long, String> found) {
-        if (offset >= end(partition)) {
+        long floor = cluster.image()
+                .topic(id.topic())
+                .orElseThrow()
+                .growth()
+                .gapsOf(id.partition())
+                .floor();
+        if (offset >= Math.max(end(partition), floor)) {
+            if (offset < source.log(partition).end()) {
+                run.fail(Invariant.FAILOVER_REUSES_NO_OFFSET, partition + " continues at " + offset);
+            }
             openAudits.remove(partition.toString());
             // A later leader may bring back copied records that were not committed when the copy stopped.
-            SortedMap<Long, String> wanted = source.log(partition).visible().headMap(offset);
+            long copiedEnd = Math.max(end(partition), found.isEmpty() ? 0 : found.lastKey() + 1);
+            SortedMap<Long, String> wanted = source.log(partition).visible().headMap(copiedEnd);
             if (!found.equals(wanted)) {
                 run.fail(Invariant.COPY_EQUALS_SOURCE, partition + " has " + found + " instead of " + wanted);
             }
@@ -132,6 +148,29 @@ final class MirrorChecker {
                                 ending);
                     } else {
                         cluster.after(200, () -> checkGroup(isPromoted, ending));
+                    }
+                });
+    }
+
+    private void checkQueue(PartitionId input, boolean isPromoted) {
+        client.<QueueReport>toLeader(
+                input,
+                (broker, at) -> broker.queues().command(source.queue, input, new QueueCommand.Describe()),
+                reply -> {
+                    if (reply.filter(report -> !report.error().isRetriable()).isEmpty()) {
+                        cluster.after(200, () -> checkQueue(input, isPromoted));
+                        return;
+                    }
+                    openAudits.remove(source.queue);
+                    long start = Math.min(reply.get().status().startOffset(), end(source.input));
+                    if (isPromoted && start != source.committed().orElse(0L)) {
+                        run.fail(
+                                Invariant.PROMOTION_LOSES_NOTHING,
+                                source.queue + " has " + reply.get() + ", and is at " + source.committed()
+                                        + " at the source");
+                    }
+                    if (start >= 0 && source.outputEnd(start) > end(source.output)) {
+                        run.fail(Invariant.NO_INPUT_SKIPPED_AFTER_FAILOVER, source.queue + " continues at " + start);
                     }
                 });
     }

@@ -1,5 +1,6 @@
 package io.lograft.broker.sim.combined;
 
+import io.lograft.access.AccessEntry;
 import io.lograft.broker.mirror.MirrorException;
 import io.lograft.broker.mirror.ModelSource;
 import io.lograft.broker.mirror.PartitionCopy;
@@ -152,13 +153,28 @@ final class MirrorConnection implements SourceCluster {
 
     @Override
     public CompletableFuture<Map<String, GroupState>> groups(int broker, Predicate<String> selected) {
-        return ask(() -> source.committed()
-                .filter(offset -> selected.test(source.group))
-                .map(offset -> Map.of(
-                        source.group,
-                        new GroupState(
-                                true, Map.of(source.input, new Position(offset, "")), GroupState.Kind.CONSUMERS)))
-                .orElse(Map.of()));
+        return ask(() -> {
+            Map<String, GroupState> groups = new TreeMap<>();
+            source.committed().ifPresent(offset -> groups.put(source.group, state(GroupState.Kind.CONSUMERS)));
+            groups.put(source.queue, new GroupState(true, Map.of(), GroupState.Kind.QUEUE));
+            groups.keySet().removeIf(selected.negate());
+            return groups;
+        });
+    }
+
+    @Override
+    public CompletableFuture<Map<String, GroupState>> queues(int broker, Map<String, GroupState> listed) {
+        return ask(() -> Map.of(source.queue, state(GroupState.Kind.QUEUE)));
+    }
+
+    private GroupState state(GroupState.Kind kind) {
+        return new GroupState(
+                true, Map.of(source.input, new Position(source.committed().orElse(0L), "")), kind);
+    }
+
+    @Override
+    public CompletableFuture<List<AccessEntry>> users(int broker) {
+        return ask(List::of);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.mirror.MirrorException;
 import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.mirror.runtime.GrpcMirrorPeers;
 import io.lograft.broker.mirror.runtime.MirrorContext;
 import io.lograft.broker.mirror.runtime.MirrorLoop;
 import io.lograft.broker.mirror.runtime.MirrorPeers;
@@ -34,7 +35,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** The product's {@link MirrorRuntime} in one process. Its calls to other brokers go through memory. */
+/** The product's {@link MirrorRuntime} in one process. Its calls to other brokers go through memory, but for those about queues. */
 final class MirrorHost implements MirrorPeers {
     private static final long TURN_MS = 40;
     private static final long ANSWER_MS = 2_000;
@@ -42,7 +43,8 @@ final class MirrorHost implements MirrorPeers {
             TopicDefaults.STANDARD,
             Map.of("remote.storage.enable", "true", "remote.upload.interval.ms", "3000"),
             Duration.ofSeconds(2),
-            Duration.ofSeconds(1));
+            Duration.ofSeconds(1),
+            16 << 20);
 
     private final Mirroring part;
     private final CombinedRun run;
@@ -70,6 +72,7 @@ final class MirrorHost implements MirrorPeers {
                         id -> Optional.empty(),
                         address -> part.connect(),
                         mirrored -> Optional.empty(),
+                        null,
                         SETTINGS,
                         process.member().clocks(),
                         world::nextLong),
@@ -134,6 +137,26 @@ final class MirrorHost implements MirrorPeers {
                         throw new MirrorException(result.code(), result.message());
                     }
                 }));
+    }
+
+    @Override
+    public CompletableFuture<Void> prepareQueue(String queue) {
+        return overGrpc().prepareQueue(queue);
+    }
+
+    @Override
+    public CompletableFuture<Long> queueStart(String queue, PartitionId partition) {
+        return overGrpc().queueStart(queue, partition);
+    }
+
+    @Override
+    public CompletableFuture<Void> resetQueue(String queue, Map<PartitionId, Long> starts) {
+        return overGrpc().resetQueue(queue, starts);
+    }
+
+    private MirrorPeers overGrpc() {
+        return new GrpcMirrorPeers(
+                broker.groups(), broker.queues(), broker.process().member().peers());
     }
 
     private CompletableFuture<GroupReply> atCoordinator(

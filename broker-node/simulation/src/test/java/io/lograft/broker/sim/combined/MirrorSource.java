@@ -28,6 +28,9 @@ final class MirrorSource {
     final TopicPartition output;
     final String group;
 
+    /** A queue that is always as far as the stage. */
+    final String queue;
+
     /** The topics that have {@code read.only=true}. */
     final SortedSet<String> frozen = new TreeSet<>();
 
@@ -49,6 +52,7 @@ final class MirrorSource {
         this.input = new TopicPartition("remote-in-" + cluster.number(), 0);
         this.output = new TopicPartition("remote-out-" + cluster.number(), 0);
         this.group = "remote-stage-" + cluster.number();
+        this.queue = "remote-queue-" + cluster.number();
         logs.put(input, new ModelSource(0));
         logs.put(output, new ModelSource(0));
     }

@@ -1,0 +1,24 @@
+package io.lograft.broker.app;
+
+import io.lograft.broker.access.Gatekeeper;
+import io.lograft.broker.access.Identity;
+import io.lograft.broker.mirror.runtime.LocalAccess;
+import io.lograft.broker.service.AccessChanges;
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MirrorChange;
+import java.util.concurrent.CompletableFuture;
+
+/** Changes ACLs and users for mirrors. The audit log has "mirror NAME" in the place of the user. */
+record AuditedMirrorAccess(Gatekeeper gatekeeper, AccessChanges changes) implements LocalAccess {
+    @Override
+    public boolean isSuperUser(String user) {
+        return gatekeeper.rights().isSuperUser(new Identity(user, Identity.Proof.CERTIFICATE, ""));
+    }
+
+    @Override
+    public CompletableFuture<CommandReply> submit(MirrorChange.CopyAccess copy) {
+        Identity mirror = new Identity("mirror " + copy.mirror(), Identity.Proof.BROKER, "");
+        return changes.submitAudited(gatekeeper.audit(), mirror, copy.change(), new MetadataCommand.AlterMirror(copy));
+    }
+}

@@ -1,0 +1,93 @@
+package io.lograft.broker.mirror;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+
+/**
+ * Sizes the fetches of one mirror. It has one at a time under way to each broker of its source, so the size of that fetch
+ * is its window. A window doubles while the source fills it quickly, and shrinks on a slow or idle link. The open fetches
+ * and the records that wait for their commit stay within the mirror's memory. Pure; for one thread.
+ */
+public final class FetchWindows {
+    private static final int FIRST_BYTES = 1 << 20;
+    private static final int BYTES_MIN = 16 << 10;
+    private static final int BYTES_MAX = 32 << 20;
+
+    /** A fetch that takes ten times as long still ends before its timeout. */
+    private static final long FETCH_MS_GOAL = 2_000;
+
+    /** A partition whose replicas stall holds two answers, and the other partitions need room for a third. */
+    private static final int WINDOWS_PER_BROKER = 3;
+
+    private static final int THROTTLED_FETCHES_PER_SECOND = 4;
+
+    /**
+     * What bounds the fetches now.
+     *
+     * @param brokerCount of the source's brokers that lead copied partitions
+     * @param throttleBytesPerSecond 0 for none
+     */
+    public record Bounds(long memoryBytes, long appendingBytes, int brokerCount, long throttleBytesPerSecond) {}
+
+    private static final class Link {
+        private long windowBytes = FIRST_BYTES;
+
+        /** A source sends its first batch whatever its size. This is the last answer if it was larger than asked. */
+        private long oversizeBytes;
+
+        /** 0 unless a fetch is open. */
+        private int askedBytes;
+
+        private long sentAtMs = Long.MIN_VALUE;
+
+        private long reservedBytes() {
+            return askedBytes == 0 ? 0 : Math.max(askedBytes, oversizeBytes);
+        }
+    }
+
+    private final Map<Integer, Link> links = new HashMap<>();
+
+    /** Those of the brokers that have no open fetch. The one that has waited longest comes first. */
+    public List<Integer> idle(Set<Integer> brokers) {
+        links.entrySet().removeIf(link -> link.getValue().askedBytes == 0 && !brokers.contains(link.getKey()));
+        return brokers.stream()
+                .filter(broker -> link(broker).askedBytes == 0)
+                .sorted(Comparator.comparingLong(broker -> link(broker).sentAtMs))
+                .toList();
+    }
+
+    /** Reserves the memory for a fetch, and returns its size; empty if it has to wait. */
+    public OptionalInt open(int broker, Bounds bounds, long nowMs) {
+        Link link = link(broker);
+        long wanted = Math.min(link.windowBytes, bounds.memoryBytes() / WINDOWS_PER_BROKER / bounds.brokerCount());
+        if (bounds.throttleBytesPerSecond() > 0) {
+            wanted = Math.min(wanted, bounds.throttleBytesPerSecond() / THROTTLED_FETCHES_PER_SECOND);
+        }
+        int bytes = Math.clamp(wanted, BYTES_MIN, BYTES_MAX);
+        long held = bounds.appendingBytes()
+                + links.values().stream().mapToLong(Link::reservedBytes).sum();
+        if (held > 0 && held + Math.max(bytes, link.oversizeBytes) > bounds.memoryBytes()) {
+            return OptionalInt.empty();
+        }
+        link.askedBytes = bytes;
+        link.sentAtMs = nowMs;
+        return OptionalInt.of(bytes);
+    }
+
+    /** A fetch that has failed has received nothing. */
+    public void close(int broker, long receivedBytes, long nowMs) {
+        Link link = link(broker);
+        long tookMs = Math.max(nowMs - link.sentAtMs, FETCH_MS_GOAL / 2);
+        link.windowBytes = Math.max(FIRST_BYTES, receivedBytes * FETCH_MS_GOAL / tookMs);
+        link.oversizeBytes = receivedBytes > link.askedBytes ? receivedBytes : 0;
+        link.askedBytes = 0;
+    }
+
+    private Link link(int broker) {
+        return links.computeIfAbsent(broker, first -> new Link());
+    }
+}

@@ -1,0 +1,62 @@
+package io.lograft.broker.mirror.runtime;
+
+import io.lograft.broker.concurrent.Futures;
+import io.lograft.broker.mirror.QueueCopy;
+import io.lograft.model.PartitionId;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+
+/** Creates a source's queues here, and keeps their settings and starts current. Owned by: its loop. */
+final class QueueSync {
+    /** A queue that does not change at the source is compared again after this time, in case it has changed here. */
+    private static final long RENEWAL_MS = 60_000;
+
+    private final MirrorContext context;
+    private final Executor loop;
+    private final Map<String, QueueCopy> copied = new HashMap<>();
+    private long renewedAtMs;
+
+    QueueSync(MirrorContext context, Executor loop) {
+        this.context = context;
+        this.loop = loop;
+        this.renewedAtMs = context.clock().nowMs();
+    }
+
+    /** Fails with GROUP_NOT_EMPTY if the queue has workers here. */
+    CompletableFuture<Void> copy(String queue, QueueCopy wanted) {
+        if (context.clock().nowMs() - renewedAtMs > RENEWAL_MS) {
+            renewedAtMs = context.clock().nowMs();
+            copied.clear();
+        }
+        if (wanted.equals(copied.get(queue))) {
+            return CompletableFuture.completedFuture(null);
+        }
+        copied.remove(queue);
+        // The settings go straight to the controller. The queue's coordinator would create a missing dead-letter topic,
+        // which could then not be mirrored.
+        return context.peers()
+                .prepareQueue(queue)
+                .thenCompose(prepared -> context.submitAll(
+                        wanted.changeOf(context.image(), queue).stream().toList()))
+                .thenAccept(replies -> replies.forEach(MirrorContext::check))
+                .thenCompose(changed -> starts(queue, wanted.starts().keySet()))
+                .thenApply(wanted::resets)
+                .thenCompose(resets -> resets.isEmpty()
+                        ? CompletableFuture.<Void>completedFuture(null)
+                        : context.peers().resetQueue(queue, resets))
+                .thenRunAsync(() -> copied.put(queue, wanted), loop);
+    }
+
+    private CompletableFuture<Map<PartitionId, Long>> starts(String queue, Set<PartitionId> partitions) {
+        return Futures.all(partitions.stream()
+                        .map(partition -> context.peers()
+                                .queueStart(queue, partition)
+                                .thenApply(start -> Map.entry(partition, start)))
+                        .toList())
+                .thenApply(all -> all.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+    }
+}

@@ -1,0 +1,39 @@
+package io.lograft.broker.kafka.mapping;
+
+import io.lograft.access.AccessEntry;
+import io.lograft.wire.AccessItems;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.List;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
+
+/**
+ * The ACLs and users of a Lograft, as the mirror of another one reads them. Kafka's protocol has no request for password
+ * hashes or roles, so they are the settings of a resource type that Kafka does not have. Pure.
+ */
+public final class AccessExport {
+    /** Kafka's types are powers of two. */
+    public static final byte RESOURCE_TYPE = 'L';
+
+    private AccessExport() {}
+
+    public static List<DescribeConfigsResourceResult> write(Collection<AccessEntry> entries) {
+        List<DescribeConfigsResourceResult> configs = new ArrayList<>();
+        for (AccessEntry entry : entries) {
+            configs.add(new DescribeConfigsResourceResult()
+                    .setName(Integer.toString(configs.size()))
+                    .setValue(Base64.getEncoder().encodeToString(AccessItems.toBytes(entry)))
+                    .setIsSensitive(true)
+                    .setReadOnly(true));
+        }
+        return configs;
+    }
+
+    /** Throws IllegalArgumentException for an entry that this version does not understand. */
+    public static List<AccessEntry> read(List<DescribeConfigsResourceResult> configs) {
+        return configs.stream()
+                .map(config -> AccessItems.fromBytes(Base64.getDecoder().decode(KafkaFields.orEmpty(config.value()))))
+                .toList();
+    }
+}
