@@ -35,7 +35,7 @@ const OPTIONS = {
   "grpc.use_local_subchannel_pool": 1,
 };
 const CONNECT_TIMEOUT_MS = 20_000;
-const PROBE_TIMEOUT_MS = 10_000;
+export const PROBE_TIMEOUT_MS = 10_000;
 
 export type Method<Request, Response> = Pick<MethodDefinition<Request, Response>, "path" | "requestSerialize" | "responseDeserialize">;
 

@@ -2,7 +2,7 @@
 
 import { randomInt } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Connection, metadataService } from "./connection";
+import { type Connection, metadataService, PROBE_TIMEOUT_MS } from "./connection";
 import { known, LograftError } from "./errors";
 import type { BrokerEndpoint__Output as Endpoint } from "./generated/lograft/v1/BrokerEndpoint";
 
@@ -55,7 +55,7 @@ export async function followBrokers(connection: Connection): Promise<void> {
  */
 export async function learnBrokers(connection: Connection): Promise<void> {
   const asked = connection.address;
-  const cluster = await describe(connection, asked);
+  const cluster = await describe(connection, asked, PROBE_TIMEOUT_MS);
   if (!cluster) return;
   const isOutside = cluster.brokers.some((each) => each.externalEndpoint && connection.listed.includes(addressOf(each.externalEndpoint)));
   const addresses = cluster.brokers
@@ -68,10 +68,10 @@ export async function learnBrokers(connection: Connection): Promise<void> {
 }
 
 /** Undefined if no broker answers there, which is usual for a client outside the brokers' network. */
-async function describe(connection: Connection, address: string) {
+async function describe(connection: Connection, address: string, timeoutMs = TIMEOUT_MS) {
   const link = connection.open(address);
   try {
-    return await link.call(metadataService.DescribeCluster, {}, TIMEOUT_MS);
+    return await link.call(metadataService.DescribeCluster, {}, timeoutMs);
   } catch (error) {
     known(error);
     return undefined;

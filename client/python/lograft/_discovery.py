@@ -57,7 +57,7 @@ def learn_brokers(connection: Connection) -> None:
     Each is tried first: behind a tunnel or NAT, an advertised address may lead nowhere, or to another cluster.
     """
     asked = connection.address
-    cluster = _describe(connection, asked)
+    cluster = _describe(connection, asked, PROBE_TIMEOUT)
     if cluster is None:
         return
     is_outside = any(_address(each.external_endpoint) in connection.listed for each in cluster.brokers)
@@ -70,7 +70,7 @@ def learn_brokers(connection: Connection) -> None:
     ids = {asked: cluster.cluster_id}
 
     def ask(address: str) -> None:
-        if found := _describe(connection, address):
+        if found := _describe(connection, address, _TIMEOUT):
             ids[address] = found.cluster_id
 
     threads = [threading.Thread(target=ask, args=(each,), daemon=True) for each in chosen if each != asked]
@@ -81,11 +81,11 @@ def learn_brokers(connection: Connection) -> None:
     connection.prefer([each for each in chosen if ids.get(each) == cluster.cluster_id] or [asked])
 
 
-def _describe(connection: Connection, address: str) -> metadata_pb2.DescribeClusterResponse | None:
+def _describe(connection: Connection, address: str, timeout: float) -> metadata_pb2.DescribeClusterResponse | None:
     try:
         with contextlib.closing(connection.open(address)) as link:
             request = metadata_pb2.DescribeClusterRequest()
-            return link.call("MetadataService/DescribeCluster", request, metadata_pb2.DescribeClusterResponse, _TIMEOUT)
+            return link.call("MetadataService/DescribeCluster", request, metadata_pb2.DescribeClusterResponse, timeout)
     except LograftError as error:
         LOG.info("the broker at %s did not describe its cluster: %s", address, error)
         return None

@@ -14,7 +14,7 @@ BROKERS = [
 def used(listed, cluster_at):
     """The addresses that a client tries, in their order."""
 
-    def describe(_, address):
+    def describe(connection, address, timeout):
         return cluster_at(address) and metadata_pb2.DescribeClusterResponse(cluster_id=cluster_at(address), brokers=BROKERS)
 
     connection, addresses = Connection([listed], lambda: None, "test"), []
