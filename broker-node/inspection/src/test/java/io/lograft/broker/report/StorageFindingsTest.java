@@ -44,6 +44,21 @@ final class StorageFindingsTest {
     }
 
     @Test
+    void aLateRestorePointNamesWhatItWaitsFor() {
+        var backups = new StorageStatus.BackupTimes(
+                Optional.empty(),
+                Optional.empty(),
+                Duration.ofMinutes(7),
+                Optional.of("a transaction is open in orders-0"));
+        var writer = new StorageStatus.Broker(2, "s3://b", FAILURE, Optional.empty(), Duration.ZERO, backups);
+
+        assertThat(StorageFindings.troubles(status(true, broker(1, "s3://b", false, 0), writer), NOW))
+                .singleElement()
+                .asString()
+                .endsWith("7 min behind, because a transaction is open in orders-0");
+    }
+
+    @Test
     void eachTroubleNamesItsBrokersOnce() {
         StorageStatus status =
                 status(true, broker(1, "s3://b", true, 7), broker(2, "s3://b", true, 0), broker(3, "", true, 9));

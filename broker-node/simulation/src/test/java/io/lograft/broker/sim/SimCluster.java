@@ -452,6 +452,11 @@ public final class SimCluster {
         clockAheadMsMax = Math.max(clockAheadMsMax, aheadMs);
     }
 
+    /** A lost cluster has left the times of its clocks in the bucket, so {@link #heal} catches up with those too. */
+    public void succeed(SimCluster lost) {
+        clockJumped(lost.clockAheadMsMax);
+    }
+
     /** The time of a clock that is as far behind as any has been. */
     long earliestWallMs() {
         return SimMachine.rightTimeMs(world) + clockAheadMsMin;

@@ -88,6 +88,7 @@ public final class BackupSeries {
     /** The next backup is written even if its content is unchanged. */
     void forget() {
         saved = null;
+        keys = null;
     }
 
     /** Learns the time of the newest backup, which another broker may have written. */

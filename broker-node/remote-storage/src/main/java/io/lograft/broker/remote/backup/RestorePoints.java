@@ -9,6 +9,7 @@ import io.lograft.broker.remote.point.PointObstacle;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
@@ -259,8 +260,12 @@ public final class RestorePoints {
 
         private void savePoint() {
             RestorePoint point = draft.finish();
-            // An unused cluster writes nothing.
-            List<?> content = metadata.savedMs() == 0 ? List.of() : List.of(point);
+            // An empty cluster may yet be restored into, and must then not have a point without the restored offsets.
+            boolean isEmpty = origin.isEmpty()
+                    && context.image().get().topics().stream().allMatch(TopicImage::internal)
+                    && point.groups().isEmpty()
+                    && point.queues().isEmpty();
+            List<?> content = isEmpty || metadata.savedMs() == 0 ? List.of() : List.of(point);
             await(series.save(content, order, wallMs, timeMs -> point.encode()), PointObstacle.STORE, () -> {
                 saved = this;
                 running = null;

@@ -11,6 +11,7 @@ import io.lograft.access.BlockedUser;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.backup.Backups;
+import io.lograft.broker.remote.backup.MetadataSeries;
 import io.lograft.broker.remote.backup.SchemaSeries;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.RemoteKeys;
@@ -319,6 +320,20 @@ final class LostClusterTest {
         run(from(URL));
 
         assertRestored();
+    }
+
+    @Test
+    void aRestoredClusterHasItsSourcesPointUntilItHasSavedItsOwn() {
+        run(from(URL));
+        new MetadataSeries(RestoreRig.backupContext(second)).start();
+        second.pass(3_000);
+
+        ClusterBackup backup =
+                ClusterBackup.read(RestoreRig.bucket(second), "second").join();
+
+        assertThat(backup.point().content().orElseThrow().queues())
+                .extracting(SavedOffset::offset)
+                .containsExactly(80L);
     }
 
     @Test

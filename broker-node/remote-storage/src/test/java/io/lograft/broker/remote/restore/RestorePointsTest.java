@@ -143,6 +143,17 @@ final class RestorePointsTest {
     }
 
     @Test
+    void aClusterWithOnlyARegistryWritesNoFirstPoint() {
+        committed.clear();
+        broker.deleteTopic();
+        broker.pass(MINUTE_MS);
+        broker.store.objects.keySet().removeIf(key -> key.startsWith(POINTS));
+
+        assertThat(takeNow()).isInstanceOf(PointOutcome.Saved.class);
+        assertThat(RestoreRig.keys(broker, POINTS, "")).isEmpty();
+    }
+
+    @Test
     void aNewGroupDoesNotWaitForTheUploadInterval() {
         work(1);
         committed.put("audit", 1L);

@@ -40,6 +40,8 @@ final class BrokerRestores {
     private static final long BACKUP_INTERVAL_MS = 1_000;
 
     private static final long LOOK_MS = 2_000;
+    /** A sweep that the lost cluster's lease refuses is repeated only after a minute, which a run would have to simulate. */
+    private static final long LEASE_MS = 10_000;
 
     private final BindableService service;
     private final RestorePoints points;
@@ -91,7 +93,7 @@ final class BrokerRestores {
                 new OffsetDelivery(broker.shareGroups(), process.member().peers(), context),
                 (saved, jumpCount) -> run.schemas().restore(cluster, broker, saved, jumpCount));
         TakenOverKeys takenOver = new TakenOverKeys(
-                context, process.brokerId(), run.remoteSettings().topicDeleteDelayMs());
+                context, process.brokerId(), run.remoteSettings().topicDeleteDelayMs() + LEASE_MS);
         loop.scheduleEvery(LOOK_MS, takenOver::sweepIfDue);
         loop.scheduleEvery(LOOK_MS, () -> clusters.continueIfAbandoned(process.brokerId()));
     }

@@ -80,6 +80,7 @@ final class ClusterLoss {
 
     void restoreInto(CombinedCluster empty) {
         fresh = empty;
+        fresh.sim().succeed(lost.sim());
         operator = new CombinedClient(fresh);
         ask(request().build(), plan -> execute());
     }

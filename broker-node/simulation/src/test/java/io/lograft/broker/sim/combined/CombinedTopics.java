@@ -76,6 +76,10 @@ final class CombinedTopics {
                 "segment.bytes", "1024",
                 "retention.ms", "-1",
                 "retention.bytes", "-1"));
+        if (name.equals(RESULTS) && world.chance(0.5)) {
+            // The results lag behind their input, unless a restore point asks for them.
+            settings.put("remote.upload.interval.ms", Integer.toString(world.between(6_000, 20_000)));
+        }
         if (name.equals(PRICES)) {
             settings.put("cleanup.policy", "compact");
             settings.put("min.cleanable.dirty.ratio", "0." + world.between(0, 5));
