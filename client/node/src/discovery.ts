@@ -57,6 +57,8 @@ export async function learnBrokers(connection: Connection): Promise<void> {
   const asked = connection.address;
   const cluster = await describe(connection, asked, PROBE_TIMEOUT_MS);
   if (!cluster) return;
+  // There is nothing to learn, and the address that a container advertises may take the whole timeout.
+  if (cluster.brokers.length === 1) return connection.prefer([asked]);
   const isOutside = cluster.brokers.some((each) => each.externalEndpoint && connection.listed.includes(addressOf(each.externalEndpoint)));
   const addresses = cluster.brokers
     .filter(({ fenced, draining, controllerOnly }) => !(fenced || draining || controllerOnly))

@@ -118,7 +118,7 @@ export class Outbox {
     const { topic, outcomes } = batch;
     const takesRefusal = this.#isTemporary && !batch.mayBeWritten;
     for (const [index, { failure, partition, offset }] of results.entries()) {
-      const error = failure && ofFailure(failure);
+      const error = failure && this.#judge(ofFailure(failure), batch);
       if (error?.retriable && !(takesRefusal && refusesProducer(error))) {
         batch.mayBeWritten = true;
         this.#remove(batch, index);
@@ -130,6 +130,13 @@ export class Outbox {
     }
     this.#remove(batch, results.length);
     return undefined;
+  }
+
+  /** A broker may describe an added partition before it can write to it. The next description tells if it is gone. */
+  #judge(error: LograftError, { topic, records, openedAt }: Batch): LograftError {
+    if (error.code !== "UNKNOWN_PARTITION" || !this.#partitioners.get(topic)?.has(records[0].partition as number)) return error;
+    this.#lookupsDue.set(topic, openedAt);
+    return new LograftError("LEADER_NOT_AVAILABLE", error.message);
   }
 
   onStreamEnd({ wasRefused }: { wasRefused: boolean }): void {

@@ -32,6 +32,10 @@ export class Partitioner {
     this.#sticky = Math.floor(Math.random() * hasLeader.length);
   }
 
+  has(partition: number): boolean {
+    return partition >= 0 && partition < this.hasLeader.length;
+  }
+
   /** Records without a key stay with a partition for a batch's worth, and avoid those that do not work. */
   choose(key: Buffer | undefined, size: number): number {
     const count = this.hasLeader.length;

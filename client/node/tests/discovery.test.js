@@ -4,10 +4,10 @@ const { Connection } = require("../dist/connection");
 const { learnBrokers } = require("../dist/discovery");
 const { LograftError } = require("../dist/errors");
 
-const brokers = [1, 2, 3, 4].map((port) => ({ endpoint: { host: "in", port }, externalEndpoint: { host: "out", port }, fenced: port === 4 }));
+const BROKERS = [1, 2, 3, 4].map((port) => ({ endpoint: { host: "in", port }, externalEndpoint: { host: "out", port }, fenced: port === 4 }));
 
 /** The addresses that a client tries, in their order. */
-async function used(listed, clusterAt = () => "ours") {
+async function used(listed, clusterAt = () => "ours", brokers = BROKERS) {
   const connection = new Connection([listed]);
   connection.open = (address) => ({
     call: async () => (clusterAt(address) ? { clusterId: clusterAt(address), brokers } : Promise.reject(new LograftError("UNAVAILABLE", ""))),
@@ -23,6 +23,10 @@ test("clients spread over the live brokers", async () => {
   const clients = await Promise.all(Array.from({ length: 100 }, () => used("service:1")));
 
   assert.deepEqual(new Set(clients.map(([first]) => first)), new Set(["in:1", "in:2", "in:3"]));
+});
+
+test("a single broker is used at the given address", async () => {
+  assert.deepEqual(await used("mapped:1", () => "ours", BROKERS.slice(0, 1)), ["mapped:1"]);
 });
 
 test("a client from outside stays with the external addresses", async () => {

@@ -44,6 +44,22 @@ test("a stalled partition holds back only its own records", () => {
   assert.deepEqual(requests().map(({ records }) => records.length), [10]);
 });
 
+test("an unknown partition is retried while the description has it", () => {
+  const { outbox, outcomes, add, requests } = withTwoPartitions();
+  const refuse = () => {
+    const results = [{ correlationId: 0, failure: { code: "ERROR_CODE_UNKNOWN_PARTITION", message: "" } }];
+    outbox.onResponse({ correlationId: requests()[0].correlationId, results, pendingCount: 0 });
+    outbox.onStreamEnd({ wasRefused: false });
+  };
+  add({ key: Buffer.alloc(0) });
+  refuse();
+  assert.deepEqual([outcomes, outbox.topicsToDescribe(0)], [["waits"], ["orders"]]);
+
+  outbox.onDescribed(described("orders", 1), 0);
+  refuse();
+  assert.deepEqual(outcomes, ["UNKNOWN_PARTITION"]);
+});
+
 test("stalled records leave room, and fail at their own time", () => {
   const { outbox, outcomes, add, requests, answer, stall } = withTwoPartitions();
   const late = stall();

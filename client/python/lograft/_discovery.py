@@ -60,6 +60,10 @@ def learn_brokers(connection: Connection) -> None:
     cluster = _describe(connection, asked, PROBE_TIMEOUT)
     if cluster is None:
         return
+    if len(cluster.brokers) == 1:
+        # There is nothing to learn, and the address that a container advertises may take the whole timeout.
+        connection.prefer([asked])
+        return
     is_outside = any(_address(each.external_endpoint) in connection.listed for each in cluster.brokers)
     addresses = [
         _address(each.external_endpoint if is_outside and each.HasField("external_endpoint") else each.endpoint)

@@ -146,7 +146,7 @@ class Outbox:
         outcomes: list[Outcome] = []
         to_retry = None
         for result in results:
-            error = of_failure(result.failure) if result.HasField("failure") else None
+            error = self._judge(of_failure(result.failure), batch) if result.HasField("failure") else None
             if error and error.retriable and not (takes_refusal and refuses_producer(error)):
                 batch.may_be_written, to_retry = True, error
                 break
@@ -157,6 +157,15 @@ class Outbox:
             outcomes.append(error or result)
         self._settle(batch, outcomes)
         return to_retry
+
+    def _judge(self, error: LograftError, batch: Batch) -> LograftError:
+        """A broker may describe an added partition before it can write to it. The next description tells if it is gone."""
+        topic, index = batch.partition
+        partitioner = self._partitioners.get(topic)
+        if error.code != "UNKNOWN_PARTITION" or not (partitioner and partitioner.has(index)):
+            return error
+        self._lookups_due[topic] = batch.opened_at
+        return LograftError("LEADER_NOT_AVAILABLE", error.message)
 
     def on_stream_end(self, *, was_refused: bool) -> None:
         for batch in self.window.in_flight():

@@ -36,6 +36,9 @@ class Partitioner:
         self._sticky = random.randrange(len(has_leader))
         self._records_left = self._bytes_left = 0
 
+    def has(self, partition: int) -> bool:
+        return 0 <= partition < len(self._has_leader)
+
     def choose(self, key: bytes | None, size: int, stalled: Container[Partition]) -> int:
         """Records without a key stay with a partition for a batch's worth, and avoid those that do not work."""
         count = len(self._has_leader)

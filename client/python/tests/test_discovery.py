@@ -11,11 +11,11 @@ BROKERS = [
 ]
 
 
-def used(listed, cluster_at):
+def used(listed, cluster_at, brokers=BROKERS):
     """The addresses that a client tries, in their order."""
 
     def describe(connection, address, timeout):
-        return cluster_at(address) and metadata_pb2.DescribeClusterResponse(cluster_id=cluster_at(address), brokers=BROKERS)
+        return cluster_at(address) and metadata_pb2.DescribeClusterResponse(cluster_id=cluster_at(address), brokers=brokers)
 
     connection, addresses = Connection([listed], lambda: None, "test"), []
     with mock.patch("lograft._discovery._describe", describe):
@@ -29,6 +29,9 @@ def used(listed, cluster_at):
 class DiscoveryTest(unittest.TestCase):
     def test_clients_spread_over_the_live_brokers(self):
         self.assertEqual({used("service:1", lambda _: "ours")[0] for _ in range(100)}, {"in:1", "in:2", "in:3"})
+
+    def test_a_single_broker_is_used_at_the_given_address(self):
+        self.assertEqual(used("mapped:1", lambda _: "ours", BROKERS[:1]), ["mapped:1"])
 
     def test_a_client_from_outside_stays_with_the_external_addresses(self):
         self.assertCountEqual(used("out:1", lambda _: "ours"), ["out:1", "out:2", "out:3"])

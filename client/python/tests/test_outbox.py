@@ -61,6 +61,21 @@ class OutboxTest(unittest.TestCase):
         self.answer(late, [0])
         self.assertEqual((self.requests(), self.outbox.count, self.outbox.window.stalled), ([], 0, {}))
 
+    def test_an_unknown_partition_is_retried_while_the_description_has_it(self):
+        def refuse():
+            (request,) = self.requests()
+            results = [{"failure": {"code": "ERROR_CODE_UNKNOWN_PARTITION"}}]
+            self.outbox.on_response(log.PublishBatchResponse(correlation_id=request.correlation_id, results=results), True)
+            self.outbox.on_stream_end(was_refused=False)
+
+        record = self.add(key=b"")
+        refuse()
+        self.assertEqual((self.outbox.count, self.outbox.topics_to_describe(0.0)), (1, ["orders"]))
+
+        self.outbox.on_described(described("orders", 1), 0.0)
+        refuse()
+        self.assertEqual(record.exception(0).code, "UNKNOWN_PARTITION")
+
     def test_a_missing_topic_holds_up_no_other_and_fails_after_a_while(self):
         self.add(topic="typo")
         self.add()
