@@ -20,9 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Reads the orders for a group, from its committed offsets on, and requires that these skip nothing. A reader that
- * commits leader epochs may keep its place across a restore. One without them starts again at the committed offset,
- * as it could not notice that the log was cut.
+ * Reads the orders for a group, from its committed offsets on, and requires that these skip nothing.
  */
 final class GroupReader {
     private final CombinedCluster cluster;
