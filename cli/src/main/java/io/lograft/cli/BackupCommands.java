@@ -6,7 +6,9 @@ import io.lograft.client.ClusterDescription;
 import io.lograft.client.LeaderElection;
 import io.lograft.client.Lograft;
 import io.lograft.client.TopicDescription;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.Amount;
+import io.lograft.model.SealedNames;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -240,16 +242,12 @@ final class BackupCommands {
             }
             int elected = 0;
             List<TopicPartition> left = new ArrayList<>();
-            for (TopicDescription topic : admin.describeTopics(List.of())) {
-                if (topic.partitions().stream().noneMatch(TopicDescription.Partition::isOffline)) {
-                    continue;
-                }
-                for (LeaderElection election :
-                        admin.electLeaders(topic.name(), List.of(), LeaderElection.Type.UNCLEAN)) {
+            for (String topic : waitingTopics(admin)) {
+                for (LeaderElection election : admin.electLeaders(topic, List.of(), LeaderElection.Type.UNCLEAN)) {
                     if (election.isHeld()) {
                         elected++;
                     } else if (election.leader() < 0) {
-                        left.add(new TopicPartition(topic.name(), election.partition()));
+                        left.add(new TopicPartition(topic, election.partition()));
                     }
                 }
             }
@@ -264,6 +262,21 @@ final class BackupCommands {
                                     "NO_ELIGIBLE_LEADER", "there is no live replica of " + Amount.some(left));
                         }
                     });
+        }
+
+        /** A deleted topic needs leaders for its last upload, and restore points wait for that. */
+        private static List<String> waitingTopics(Admin admin) {
+            List<String> names = new ArrayList<>();
+            ClusterDescription cluster = admin.describeCluster();
+            if (cluster.gaps().awaitsResume() && cluster.metadataVersion() >= MetadataVersion.BROKER_HEALTH) {
+                admin.storage().status("").deletedTopics().stream()
+                        .filter(topic -> !topic.brokersWithLogs().isEmpty())
+                        .forEach(topic -> names.add(SealedNames.of(topic.name(), topic.id())));
+            }
+            admin.describeTopics(List.of()).stream()
+                    .filter(topic -> topic.partitions().stream().anyMatch(TopicDescription.Partition::isOffline))
+                    .forEach(topic -> names.add(topic.name()));
+            return names;
         }
     }
 }

@@ -89,9 +89,22 @@ final class TopicCalls {
                                 ErrorCode.UNKNOWN_TOPIC, "topic " + name + " was deleted right after it was created")));
     }
 
+    /** It looks the id up first, so that a retry spares a new topic of this name. Refusals are left to the deletion. */
     CompletableFuture<Void> deleteTopic(String name) {
-        DeleteTopicsRequest request =
-                DeleteTopicsRequest.newBuilder().addNames(name).build();
+        DescribeTopicsRequest lookup =
+                DescribeTopicsRequest.newBuilder().addNames(name).build();
+        return calls.call(always(MetadataServiceGrpc.getDescribeTopicsMethod(), lookup), reply -> {
+                    DeleteTopicsRequest.Builder request =
+                            DeleteTopicsRequest.newBuilder().addNames(name);
+                    reply.getTopicsList().stream()
+                            .filter(topic -> !topic.hasFailure())
+                            .forEach(topic -> request.putTopicIds(name, topic.getTopicId()));
+                    return request.build();
+                })
+                .thenCompose(this::delete);
+    }
+
+    private CompletableFuture<Void> delete(DeleteTopicsRequest request) {
         Calls.Question<DeleteTopicsRequest, DeleteTopicsResponse> question = new Calls.Question<>(
                 AdminServiceGrpc.getDeleteTopicsMethod(),
                 request,

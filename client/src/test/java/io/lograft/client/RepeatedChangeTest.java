@@ -69,7 +69,7 @@ class RepeatedChangeTest {
         try (ServerSocket silent = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
                 Lograft cluster = Lograft.connect(new LograftOptions(
                         "127.0.0.1:" + silent.getLocalPort(), Duration.ofMillis(200), Duration.ofSeconds(30)))) {
-            assertThatThrownBy(() -> cluster.admin().deleteTopic("orders"))
+            assertThatThrownBy(() -> cluster.admin().createTopic(NewTopic.of("orders")))
                     .hasMessageStartingWith("REQUEST_TIMED_OUT")
                     .hasMessageEndingWith("; if this was a change, it may have been made");
         }
@@ -197,5 +197,22 @@ class RepeatedChangeTest {
                 cluster -> assertThatThrownBy(() -> cluster.admin().restores().restoreTopic("orders"))
                         .hasMessageContaining("TOPIC_ALREADY_EXISTS"));
         assertThat(asked).containsExactly(id, id);
+    }
+
+    @Test
+    void aRetriedDeletionSparesANewTopicOfThatName() {
+        try (FakeCluster fake = new FakeCluster(1);
+                Lograft cluster = Lograft.connect(fake.bootstrap())) {
+            fake.createTopic("orders", 1);
+            fake.unansweredChanges.set(1);
+            fake.afterDeletion = () -> {
+                fake.afterDeletion = () -> {};
+                fake.createTopic("orders", 2);
+            };
+
+            cluster.admin().deleteTopic("orders");
+
+            assertThat(cluster.admin().describeTopic("orders").partitions()).hasSize(2);
+        }
     }
 }

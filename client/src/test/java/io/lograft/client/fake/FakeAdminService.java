@@ -1,5 +1,6 @@
 package io.lograft.client.fake;
 
+import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.AddPartitionsRequest;
@@ -91,8 +92,11 @@ final class FakeAdminService extends AdminServiceGrpc.AdminServiceImplBase {
         request.getNamesList().forEach(name -> {
             TopicResult.Builder result = TopicResult.newBuilder().setName(name);
             synchronized (cluster) {
-                if (cluster.topics.containsKey(name)) {
+                ByteString id = request.getTopicIdsMap().get(name);
+                if (cluster.topics.containsKey(name)
+                        && (id == null || WireBytes.topicId(id).equals(cluster.topics.get(name).id))) {
                     cluster.deleteTopic(name);
+                    cluster.afterDeletion.run();
                     forget(result);
                 } else {
                     result.setFailure(FakeBroker.failure(ErrorCode.UNKNOWN_TOPIC, "no topic '" + name + "'"));

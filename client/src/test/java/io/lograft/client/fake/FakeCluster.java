@@ -55,6 +55,9 @@ public final class FakeCluster implements AutoCloseable {
     /** So many changes of topics are made, but nobody hears of it. */
     public final AtomicInteger unansweredChanges = new AtomicInteger();
 
+    /** Runs between a client's deletion of a topic and the answer. */
+    public volatile Runnable afterDeletion = () -> {};
+
     /** So many requests for offsets find that the leaders have not opened their logs yet. */
     public final AtomicInteger requestsBeforeLogsOpen = new AtomicInteger();
 

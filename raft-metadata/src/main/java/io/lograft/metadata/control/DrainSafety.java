@@ -32,7 +32,7 @@ final class DrainSafety {
         List<String> harmed = new ArrayList<>();
         int count = 0;
         LeaderChoice choice = new LeaderChoice(image);
-        for (TopicImage topic : image.topics()) {
+        for (TopicImage topic : image.hostedTopics()) {
             for (PartitionImage partition : topic.partitions()) {
                 if (!partition.isr().contains(broker.id())) {
                     continue;

@@ -40,7 +40,7 @@ public final class MovedReplicas {
         ReplicaAssignment place = new ReplicaAssignment(step.broker(), step.directory());
         List<MetadataRecord> records = new ArrayList<>();
         for (LostReplica log : step.logs()) {
-            image.topic(log.partition().topic())
+            image.hostedTopic(log.partition().topic())
                     .ifPresent(topic -> topic.partition(log.partition().partition())
                             .filter(partition -> areAdopted(image, partition))
                             .ifPresent(partition -> records.add(

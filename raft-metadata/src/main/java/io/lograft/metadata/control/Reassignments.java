@@ -88,7 +88,7 @@ final class Reassignments {
      */
     static List<MetadataRecord> rethrottle(ClusterImage image, long formerRate, long rate) {
         List<PlannedMove> moves = new ArrayList<>();
-        for (TopicImage topic : image.topics()) {
+        for (TopicImage topic : image.hostedTopics()) {
             for (PartitionImage partition : topic.partitions()) {
                 partition
                         .reassignment()

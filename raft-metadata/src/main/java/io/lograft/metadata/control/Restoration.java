@@ -85,7 +85,7 @@ public final class Restoration {
      * it, which the index tells, too, as both come from the same second.
      */
     public static boolean awaitsResume(ClusterImage image) {
-        return image.topics().stream()
+        return image.hostedTopics().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .anyMatch(partition -> awaitsResume(image, partition));
     }

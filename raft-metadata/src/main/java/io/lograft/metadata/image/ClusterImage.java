@@ -11,6 +11,7 @@ import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
+import io.lograft.model.SealedNames;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -225,7 +226,7 @@ public final class ClusterImage {
 
     /** The topics that clients see, ordered by id. */
     public Collection<TopicImage> topics() {
-        return topicsById.size() == topicIdsByName.size()
+        return sealedTopicCount() == 0
                 ? hostedTopics()
                 : hostedTopics().stream().filter(topic -> !topic.isSealed()).toList();
     }
@@ -237,6 +238,19 @@ public final class ClusterImage {
 
     public Optional<TopicImage> hostedTopic(TopicId id) {
         return Optional.ofNullable(topicsById.get(id));
+    }
+
+    /** Finds a sealed topic only by its sealed name. */
+    public Optional<TopicImage> hostedTopic(String name) {
+        return SealedNames.isSealed(name)
+                ? hostedTopics().stream()
+                        .filter(topic -> topic.name().equals(name))
+                        .findFirst()
+                : topic(name);
+    }
+
+    public int sealedTopicCount() {
+        return topicsById.size() - topicIdsByName.size();
     }
 
     public Optional<PartitionImage> hostedPartition(PartitionId id) {

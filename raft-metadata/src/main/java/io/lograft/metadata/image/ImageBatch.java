@@ -15,6 +15,7 @@ import io.lograft.metadata.command.MetadataRecord.SettingsRecord;
 import io.lograft.metadata.command.MetadataRecord.TopicRecord;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.model.BrokerId;
+import io.lograft.model.SealedNames;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -5,6 +5,7 @@ import io.lograft.metadata.command.TopicGrowth;
 import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.FlushMode;
 import io.lograft.model.InternalTopic;
+import io.lograft.model.SealedNames;
 import io.lograft.model.TopicId;
 import java.util.List;
 import java.util.Locale;

@@ -23,8 +23,11 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class MetadataBackupTest {
     private final MetadataWorld world = MetadataWorld.withBrokers(3);
@@ -73,12 +76,17 @@ class MetadataBackupTest {
                 .isGreaterThan(first.partition(partition).orElseThrow().leaderEpoch());
     }
 
-    @Test
-    void aReplicaThatHasMovedSinceTheBackupLeadsInThePlaceOfTheFormer() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReplicaThatHasMovedSinceTheBackupLeadsInThePlaceOfTheFormer(boolean isSealed) {
         world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
-        PartitionId single = world.topic("single", 1, 1, Map.of());
+        PartitionId single = world.topic("single", 1, 1, Map.of("remote.storage.enable", "true"));
+        if (isSealed) {
+            world.submit(new MetadataCommand.DeleteTopic("single", Optional.empty()));
+        }
         ClusterImage image = Restoration.of(world.image(), 1_800_000_000_000L);
-        BrokerId former = image.partition(single).orElseThrow().replicaIds().getFirst();
+        BrokerId former =
+                image.hostedPartition(single).orElseThrow().replicaIds().getFirst();
         BrokerImage present = image.broker(new BrokerId(former.value() % 3 + 1)).orElseThrow();
         MetadataCommand found = new MetadataCommand.RestoreFromStorage(new RestoreStep.AdoptReplicas(
                 present.id(),
@@ -92,11 +100,12 @@ class MetadataBackupTest {
                 new MetadataCommand.UnfenceBroker(
                         image.broker(former).orElseThrow().ref(),
                         List.of(new LostReplica(single, LostReplica.Cause.DISK, -1, 0))));
-        assertThat(image.partition(single).orElseThrow().hasLeader()).isFalse();
+        assertThat(image.hostedPartition(single).orElseThrow().hasLeader()).isFalse();
         image = after(image, new MetadataCommand.ElectLeaders(List.of(single), ElectionKind.UNCLEAN));
 
-        assertThat(image.partition(single).orElseThrow().replicaIds()).containsExactly(present.id());
-        assertThat(image.partition(single).orElseThrow().isLedBy(present.id())).isTrue();
+        assertThat(image.hostedPartition(single).orElseThrow().replicaIds()).containsExactly(present.id());
+        assertThat(image.hostedPartition(single).orElseThrow().isLedBy(present.id()))
+                .isTrue();
     }
 
     @Test

@@ -553,6 +553,11 @@ public enum Metric {
             Type.GAUGE,
             "lograft_remote_stored_bytes",
             "The size of the records in remote storage, of the partitions that this broker leads."),
+    REMOTE_DELETED_TOPICS_WAITING(
+            Section.REMOTE,
+            Type.GAUGE,
+            "lograft_remote_deleted_topics_waiting",
+            "The cluster's deleted topics whose logs stay on the brokers until their last records are uploaded."),
     REMOTE_CACHE_BYTES(
             Section.REMOTE, Type.GAUGE, "lograft_remote_cache_bytes", "The heap that downloads for readers take."),
 

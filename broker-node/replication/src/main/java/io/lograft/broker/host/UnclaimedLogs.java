@@ -16,6 +16,7 @@ import io.lograft.metadata.control.MovedReplicas;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
+import io.lograft.model.SealedNames;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -51,14 +52,16 @@ public final class UnclaimedLogs {
                 .orElse(List.of())) {
             List<LostReplica> moved = new ArrayList<>();
             logsOf(found, directory).forEach((id, log) -> {
-                boolean hasMoved = image.partition(id)
+                boolean hasMoved = image.hostedPartition(id)
                         .filter(partition -> MovedReplicas.areAdopted(image, partition))
                         .filter(partition -> partition
                                 .replica(self)
                                 .map(known -> logsOf(found, known.directory()).get(id))
                                 .isEmpty())
                         .isPresent();
-                if (hasMoved && image.nameOf(id).equals(log.name().toString())) {
+                boolean hasItsName = image.nameOf(id).equals(log.name().toString())
+                        || SealedNames.belongsTo(log.name().topic(), id.topic());
+                if (hasMoved && hasItsName) {
                     moved.add(new LostReplica(id, LostReplica.Cause.DISK, log.lastEpoch(), log.logEndOffset()));
                 }
             });

@@ -76,7 +76,7 @@ public final class PartitionChanges {
 
     /** {@code numbers}: the partitions, all of the topic where it is empty. */
     public CompletableFuture<Outcome> elect(String topicName, List<Integer> numbers, ElectionKind election) {
-        Optional<TopicImage> topic = state.image().topic(topicName);
+        Optional<TopicImage> topic = state.image().hostedTopic(topicName);
         if (topic.isEmpty()) {
             return CompletableFuture.completedFuture(Outcome.refused(ErrorCode.UNKNOWN_TOPIC, unknown(topicName)));
         }

@@ -144,8 +144,9 @@ public final class TopicChanges {
                                 + " brokers with ids that are not negative, can be asked for"));
     }
 
-    public CompletableFuture<CommandReply> delete(String name) {
-        return submit(name, Map.of(), List.of(), () -> new MetadataCommand.DeleteTopic(name, Optional.empty()));
+    /** With an id, another topic of that name is kept. */
+    public CompletableFuture<CommandReply> delete(String name, Optional<TopicId> id) {
+        return submit(name, Map.of(), List.of(), () -> new MetadataCommand.DeleteTopic(name, id));
     }
 
     /** {@code partitionCount}: the number that the topic has afterwards. */

@@ -21,7 +21,7 @@ final class LaggingReplicas {
     static String describe(ClusterImage image, BrokerId broker) {
         int count = 0;
         String first = "";
-        for (TopicImage topic : image.topics()) {
+        for (TopicImage topic : image.hostedTopics()) {
             for (PartitionImage partition : topic.partitions()) {
                 if (isAwaited(partition, broker)) {
                     first = count == 0 ? topic.name() + "-" + partition.partition() : first;
@@ -38,7 +38,7 @@ final class LaggingReplicas {
      */
     static String danger(ClusterImage image, BrokerId broker) {
         Map<BrokerId, String> missed = new TreeMap<>();
-        for (TopicImage topic : image.topics()) {
+        for (TopicImage topic : image.hostedTopics()) {
             for (PartitionImage partition : topic.partitions()) {
                 if (partition.isUnderReplicated() && partition.isr().size() <= topic.minimum(partition)) {
                     partition.replicaIds().stream()

@@ -86,6 +86,8 @@ public final class RemoteStorage implements AutoCloseable {
                 downloadPace,
                 loop);
         register(metrics);
+        metrics.register(
+                Metric.REMOTE_DELETED_TOPICS_WAITING, () -> session.image().sealedTopicCount());
         logs.start();
         if (config.remote().url().isPresent()) {
             lease.start(uploads);

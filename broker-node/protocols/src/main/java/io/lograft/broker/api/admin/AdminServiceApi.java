@@ -17,6 +17,7 @@ import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicId;
 import io.lograft.proto.v1.AddPartitionsRequest;
 import io.lograft.proto.v1.AddPartitionsResponse;
 import io.lograft.proto.v1.AddVoterRequest;
@@ -52,6 +53,7 @@ import io.lograft.wire.WireBytes;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -173,11 +175,17 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
         if (isRefused(request.getNamesList(), client)) {
             return;
         }
+        if (request.getTopicIdsMap().values().stream().anyMatch(id -> id.size() != TopicId.SIZE_BYTES)) {
+            Responder.refuse(client, ErrorCode.INVALID_REQUEST, "a topic id has 16 bytes");
+            return;
+        }
         List<CompletableFuture<TopicResult>> results = new ArrayList<>();
         CommandBatch batch = new CommandBatch(state.image(), controller);
         TopicChanges together = changes.in(batch);
         for (String name : request.getNamesList()) {
-            results.add(together.delete(name).thenApply(reply -> result(name, reply)));
+            Optional<TopicId> id =
+                    Optional.ofNullable(request.getTopicIdsMap().get(name)).map(WireBytes::topicId);
+            results.add(together.delete(name, id).thenApply(reply -> result(name, reply)));
         }
         batch.send();
         whenAll(

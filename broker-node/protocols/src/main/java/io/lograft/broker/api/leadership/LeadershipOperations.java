@@ -82,7 +82,7 @@ public final class LeadershipOperations implements AdminServiceApi.Leadership {
     private ElectLeadersResponse response(String topic, PartitionChanges.Outcome outcome) {
         Responder.check(outcome.whole());
         List<PartitionImage> now =
-                state.image().topic(topic).map(TopicImage::partitions).orElse(List.of());
+                state.image().hostedTopic(topic).map(TopicImage::partitions).orElse(List.of());
         ElectLeadersResponse.Builder response = ElectLeadersResponse.newBuilder();
         outcome.partitions().forEach((partition, reply) -> {
             int number = partition.partition();
@@ -145,7 +145,7 @@ public final class LeadershipOperations implements AdminServiceApi.Leadership {
 
     private static int count(ClusterImage image, Predicate<PartitionImage> condition) {
         int count = 0;
-        for (TopicImage topic : image.topics()) {
+        for (TopicImage topic : image.hostedTopics()) {
             for (PartitionImage partition : topic.partitions()) {
                 count += condition.test(partition) ? 1 : 0;
             }

@@ -9,6 +9,7 @@ import io.lograft.broker.service.TopicChanges;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -201,7 +202,8 @@ public final class TopicHandlers {
         if (known.isEmpty() && !Uuid.ZERO_UUID.equals(topic.topicId())) {
             return CompletableFuture.completedFuture(result.setErrorCode(Errors.UNKNOWN_TOPIC_ID.code()));
         }
-        return changes.delete(result.name())
+        Optional<TopicId> id = Uuid.ZERO_UUID.equals(topic.topicId()) ? Optional.empty() : known.map(TopicImage::id);
+        return changes.delete(result.name(), id)
                 .thenApply(reply -> result.setErrorCode(KafkaErrors.code(ApiKeys.DELETE_TOPICS, reply.error()))
                         .setErrorMessage(reply.isOk() ? null : reply.message()));
     }

@@ -2,6 +2,7 @@ package io.lograft.broker.api.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.lograft.broker.api.ClusterFixture;
 import io.lograft.broker.api.NothingElse;
 import io.lograft.broker.api.RecordingClient;
@@ -16,7 +17,9 @@ import io.lograft.broker.service.PartitionChanges;
 import io.lograft.broker.service.TopicChanges;
 import io.lograft.broker.service.quorum.QuorumReader;
 import io.lograft.broker.transport.PeerCalls;
+import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.ratis.QuorumStatus;
 import io.lograft.metadata.ratis.Voter;
@@ -24,6 +27,9 @@ import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
+import io.lograft.model.PartitionId;
+import io.lograft.model.SealedNames;
+import io.lograft.model.TopicId;
 import io.lograft.proto.v1.AddPartitionsRequest;
 import io.lograft.proto.v1.AddPartitionsResponse;
 import io.lograft.proto.v1.AddVoterRequest;
@@ -38,6 +44,9 @@ import io.lograft.proto.v1.DeleteTopicsRequest;
 import io.lograft.proto.v1.DeleteTopicsResponse;
 import io.lograft.proto.v1.DescribeQuorumRequest;
 import io.lograft.proto.v1.DescribeQuorumResponse;
+import io.lograft.proto.v1.ElectLeadersRequest;
+import io.lograft.proto.v1.ElectLeadersResponse;
+import io.lograft.proto.v1.ElectionType;
 import io.lograft.proto.v1.NewTopic;
 import io.lograft.proto.v1.RemoveVoterRequest;
 import io.lograft.proto.v1.TransferMetadataLeadershipRequest;
@@ -45,11 +54,13 @@ import io.lograft.proto.v1.VoterSet;
 import io.lograft.proto.v1.VoterState;
 import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.GrpcErrors;
+import io.lograft.wire.WireBytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -185,6 +196,45 @@ final class AdminServiceApiTest {
         api.addPartitions(AddPartitionsRequest.newBuilder().setTopic(endless).build(), added);
         assertThat(added.only().getResult().hasFailure()).isTrue();
         assertThat(cluster.commands).isEmpty();
+    }
+
+    @Test
+    void deletesOnlyTheTopicWithTheGivenId() {
+        cluster.topic("orders", 2);
+        ByteString own =
+                WireBytes.topicId(cluster.image().topic("orders").orElseThrow().id());
+        for (ByteString id : List.of(ByteString.EMPTY, WireBytes.topicId(new TopicId(9, 9)), own)) {
+            assertThat(cluster.image().topicCount()).isOne();
+            api.deleteTopics(
+                    DeleteTopicsRequest.newBuilder()
+                            .addNames("orders")
+                            .putTopicIds("orders", id)
+                            .build(),
+                    new RecordingClient<>());
+        }
+        assertThat(cluster.image().topicCount()).isZero();
+    }
+
+    @Test
+    void electsInADeletedTopicByItsSealedName() {
+        cluster.carryOut(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
+        TopicId id = new TopicId(9, 9);
+        cluster.carryOut(new MetadataCommand.CreateTopic(
+                id, "orders", 1, 3, new TreeMap<>(Map.of("remote.storage.enable", "true")), DEFAULTS, 0, false, false));
+        cluster.carryOut(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
+        RecordingClient<ElectLeadersResponse> client = new RecordingClient<>();
+
+        api.electLeaders(
+                ElectLeadersRequest.newBuilder()
+                        .setTopic(SealedNames.of("orders", id))
+                        .setType(ElectionType.ELECTION_TYPE_UNCLEAN)
+                        .build(),
+                client);
+
+        assertThat(cluster.commands)
+                .containsExactly(
+                        new MetadataCommand.ElectLeaders(List.of(new PartitionId(id, 0)), ElectionKind.UNCLEAN));
+        assertThat(client.only().getResults(0).getLeader()).isPositive();
     }
 
     @Test

@@ -30,7 +30,7 @@ public record PointerRecovery(ClusterImage image, int movedCount, List<String> n
     /** True if the cluster of these metadata has used remote storage, or was about to. */
     public static boolean isNeeded(ClusterImage old) {
         return old.remote().logs().stream().anyMatch(RemoteLogRecord::hasManifest)
-                || old.topics().stream()
+                || old.hostedTopics().stream()
                         .anyMatch(topic -> TierConfig.of(topic.configs()).mode() == TierConfig.Mode.COPY);
     }
 

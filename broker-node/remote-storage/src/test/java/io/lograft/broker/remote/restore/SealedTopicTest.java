@@ -40,7 +40,7 @@ final class SealedTopicTest {
         broker.sealTopic();
         broker.pass(5_000);
         assertThat(broker.image().topics()).isEmpty();
-        assertThat(broker.image().hostedTopics()).hasSize(1);
+        assertThat(broker.image().sealedTopicCount()).isOne();
     }
 
     private RestoreTopicResponse restoreAs(String newName) {
@@ -143,5 +143,28 @@ final class SealedTopicTest {
 
         assertThat(broker.image().hostedTopics()).isEmpty();
         assertThatThrownBy(() -> restoreAs("")).hasMessageContaining("it was purged");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLogThatEndsInAnOffsetGapGoesToo(boolean isCompacted) {
+        if (isCompacted) {
+            broker.cleanUpBy(TieredBroker.COMPACTED);
+        }
+        writeATail();
+        broker.deleteTopic();
+        assertThat(restoreAs("").getIsComplete()).isFalse();
+        broker.pass(3_000);
+        long end = broker.log().logEndOffset();
+        assertThat(end).isGreaterThan(5);
+
+        broker.sealTopic();
+        broker.pass(5_000);
+
+        assertThat(broker.image().hostedTopics()).isEmpty();
+        broker.dropDisk();
+        assertThat(restoreAs("").getIsComplete()).isTrue();
+        broker.pass(3_000);
+        assertThat(broker.log().logEndOffset()).isEqualTo(end);
     }
 }

@@ -1,7 +1,7 @@
 package io.lograft.broker.host.life;
 
-import io.lograft.metadata.image.SealedNames;
 import io.lograft.model.PartitionId;
+import io.lograft.model.SealedNames;
 import io.lograft.model.TopicPartition;
 import java.util.HashMap;
 import java.util.HashSet;

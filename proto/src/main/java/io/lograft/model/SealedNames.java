@@ -1,10 +1,8 @@
-package io.lograft.metadata.image;
-
-import io.lograft.model.TopicId;
+package io.lograft.model;
 
 /**
  * The names of sealed topics. A deleted topic is sealed until its last records are uploaded: it keeps its replicas, and
- * has a name that no client can give or ask for.
+ * has a name that no client can give, read or write. Only an election takes it.
  */
 public final class SealedNames {
     private static final String MARK = "~deleted~";
