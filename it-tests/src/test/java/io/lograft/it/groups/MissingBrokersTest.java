@@ -60,7 +60,6 @@ class MissingBrokersTest {
                             == 3);
             operator.runs("metadata remove-voter 1");
             operator.runs("metadata remove-voter 2");
-            operator.awaitsHealth();
             brokers.kill(List.of(3));
 
             TopicPartition orders = new TopicPartition("orders", 0);

@@ -24,7 +24,7 @@ class TlsChoiceTest {
     private static final String OF_TLS_12 = "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256";
 
     @RegisterExtension
-    final ClusterProcesses brokers = new ClusterProcesses(2).withKafka();
+    final ClusterProcesses brokers = new ClusterProcesses(3).withKafka();
 
     @Test
     void everyPortKeepsToTheChosenVersionsAndSuites(@TempDir Path root) throws Exception {
@@ -33,7 +33,7 @@ class TlsChoiceTest {
         operator.runs("security init");
         brokers.configure(1, "ssl.cipher.suites=" + CHOSEN + "," + OF_TLS_12);
         brokers.start(root, "security.dir=" + files.root(), "ssl.enabled.protocols=TLSv1.3");
-        operator.runs("topic create orders -r 2");
+        operator.runs("topic create orders -r 3");
         operator.pipes("a\n", "produce orders");
 
         KeyStore authorities = KeyStore.getInstance("PKCS12");
