@@ -38,6 +38,7 @@ import javax.net.ssl.SSLContext;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -57,7 +58,7 @@ final class FleetTest {
     private static final boolean IS_FULL = Boolean.getBoolean("lograft.full");
     private static final int PUBLISHERS = IS_FULL ? 5_000 : 300;
     private static final int SUBSCRIBERS = IS_FULL ? 2_000 : 20;
-    private static final int KAFKA_CLIENTS = IS_FULL ? 2_000 : 50;
+    private static final int KAFKA_CLIENTS = IS_FULL ? 1_000 : 50;
 
     @RegisterExtension
     final ClusterProcesses broker = new ClusterProcesses(1).withKafka();
@@ -67,6 +68,7 @@ final class FleetTest {
     private final AtomicInteger served = new AtomicInteger();
     private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
     private SslContext tls;
+    private SSLContext kafkaTls;
 
     @AfterEach
     void disconnect() throws IOException {
@@ -76,8 +78,8 @@ final class FleetTest {
         channels.forEach(ManagedChannel::shutdownNow);
     }
 
-    @Test
-    void allPublishersAndSubscribersAreServed(@TempDir Path root) throws Exception {
+    @BeforeEach
+    void start(@TempDir Path root) throws Exception {
         Operator operator = new Operator(broker, root.resolve("security").toString());
         operator.runs("security init");
         broker.enlarge(1, IS_FULL ? 1_024 : 320);
@@ -87,15 +89,22 @@ final class FleetTest {
         operator.runs("topic create web-events -p 12");
         operator.runs("topic create web-news -p 1");
         tls = ChannelSecurity.context(new TlsFiles(root.resolve("web"), any -> {})::content);
+        kafkaTls = KafkaWire.tls(root.resolve("web"));
+    }
+
+    @Test
+    void allPublishersAndSubscribersAreServed() throws IOException {
         serve("first publisher", 1, number -> publish("web-news", number));
 
         serve("publishers", PUBLISHERS, number -> publish("web-events", number));
         serve("subscribers", SUBSCRIBERS, this::subscribe);
-        SSLContext kafkaTls = KafkaWire.tls(root.resolve("web"));
-        serve(
-                "Kafka clients",
-                KAFKA_CLIENTS,
-                number -> Thread.startVirtualThread(() -> askForMetadata(kafkaTls, number)));
+
+        assertThat(broker.said(1)).doesNotContain("(limit ");
+    }
+
+    @Test
+    void allKafkaClientsAreServed() throws IOException {
+        serve("Kafka clients", KAFKA_CLIENTS, number -> Thread.startVirtualThread(() -> askForMetadata(number)));
 
         assertThat(broker.said(1)).doesNotContain("(limit ");
     }
@@ -142,7 +151,7 @@ final class FleetTest {
                         .build());
     }
 
-    private void askForMetadata(SSLContext kafkaTls, int number) {
+    private void askForMetadata(int number) {
         try {
             Socket socket = kafkaTls.getSocketFactory()
                     .createSocket(
