@@ -7,7 +7,6 @@ import io.lograft.it.fixtures.Shell;
 import io.lograft.it.fixtures.TestImages;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -82,7 +81,9 @@ class KafkaImageTest {
     }
 
     private static void startOn(String volume, GenericContainer<?> kafka) {
-        kafka.setBinds(List.of(Bind.parse(volume + ":/var/lib/kafka/data")));
+        // If it knew of the mount, Testcontainers would pull an image to try mounting first.
+        kafka.withCreateContainerCmdModifier(
+                command -> command.getHostConfig().withBinds(Bind.parse(volume + ":/var/lib/kafka/data")));
         kafka.withStartupTimeout(LONG).start();
     }
 

@@ -146,6 +146,32 @@ final class KafkaVariablesTest {
                 .endsWith(": CLUSTER_ID, KAFKA_CREATE_TOPICS, KAFKA_NUM_PARTITONS");
     }
 
+    @Test
+    void thoseOfTestcontainersModuleWithZooKeeperAreAccepted() throws Exception {
+        BrokerConfig config = read(Map.of(
+                        "KAFKA_LISTENERS",
+                        "PLAINTEXT://0.0.0.0:9093,BROKER://0.0.0.0:9092,grpc://:7400,http://:7402",
+                        "KAFKA_ADVERTISED_LISTENERS",
+                        "PLAINTEXT://localhost:32768,BROKER://0a1b:9092",
+                        "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP",
+                        "BROKER:PLAINTEXT,PLAINTEXT:PLAINTEXT",
+                        "KAFKA_ZOOKEEPER_CONNECT",
+                        "localhost:2181",
+                        "KAFKA_BROKER_ID",
+                        "1",
+                        "KAFKA_OFFSETS_TOPIC_NUM_PARTITIONS",
+                        "1",
+                        "KAFKA_TRANSACTION_STATE_LOG_MIN_ISR",
+                        "1",
+                        "KAFKA_LOG_FLUSH_INTERVAL_MESSAGES",
+                        Long.toString(Long.MAX_VALUE),
+                        "KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS",
+                        "0"))
+                .config();
+
+        assertThat(config.network().kafka().listeners().getFirst().advertised()).hasToString("localhost:32768");
+    }
+
     private static ConfigReading read(Map<String, String> environment, String... sets) throws ConfigException {
         return ConfigLoader.read(Optional.empty(), environment, List.of(sets));
     }
