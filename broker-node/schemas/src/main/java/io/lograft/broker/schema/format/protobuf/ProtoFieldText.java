@@ -118,7 +118,8 @@ final class ProtoFieldText {
                 field.setDefaultValue(defaultOf(field));
             } else if (in.takes("json_name")) {
                 in.expect("=");
-                field.setJsonName(in.string());
+                in.requireOfNew(in.isAtString(), "a json_name needs quotes");
+                field.setJsonName(in.isAtString() ? in.string() : in.name());
             } else {
                 options.assignment(field.getOptionsBuilder());
             }
@@ -133,7 +134,7 @@ final class ProtoFieldText {
                     : in.string();
         }
         String sign = (in.takes("-") && !in.peek().equals("nan")) ? "-" : "";
-        String value = in.take();
+        String value = in.take() + in.restOfWord();
         // A double may be written in these two ways too, but the library reads them only for whole numbers.
         if (value.matches("0[xX]\\p{XDigit}{1,16}")) {
             return sign + new BigInteger(value.substring(2), 16);

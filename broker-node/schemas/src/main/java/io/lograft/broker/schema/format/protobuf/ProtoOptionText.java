@@ -19,12 +19,19 @@ final class ProtoOptionText {
 
     /** Reads {@code option a = 1;} if that comes next. */
     boolean statement(Supplier<Message.Builder> target) {
-        if (!in.takes("option")) {
+        if (!in.peek().equals("option") || isAtTypeName()) {
             return false;
         }
+        in.take();
         assignment(target.get());
         in.expect(";");
         return true;
+    }
+
+    private boolean isAtTypeName() {
+        boolean hasDot = in.peek(1).equals(".");
+        in.requireOfNew(!hasDot, "a type of the package 'option' needs a dot before its name");
+        return hasDot;
     }
 
     /** Reads {@code [a = 1, b = 2]} if that comes next. */
@@ -45,7 +52,9 @@ final class ProtoOptionText {
         UninterpretedOption.Builder option = UninterpretedOption.newBuilder();
         do {
             boolean isCustom = in.takes("(");
-            option.addNameBuilder().setIsExtension(isCustom).setNamePart(isCustom ? in.name() : in.word());
+            option.addNameBuilder()
+                    .setIsExtension(isCustom)
+                    .setNamePart(isCustom ? in.name() : in.word() + (in.peek().equals("-") ? in.restOfWord() : ""));
             if (isCustom) {
                 in.expect(")");
             }
@@ -53,7 +62,7 @@ final class ProtoOptionText {
         if (!in.takes("=")) {
             in.requireOfNew(false, "expected '='");
         }
-        option.setAggregateValue(value());
+        option.setAggregateValue(value() + in.restOfWord());
         try {
             Message.Builder alone = options.getDefaultInstanceForType().newBuilderForType();
             TextFormat.merge(asTextFormat(option.build()), alone);

@@ -76,7 +76,8 @@ final class ProtoText {
     }
 
     private void statement() {
-        if (!file.hasPackage() && in.takes("package")) {
+        if (in.takes("package")) {
+            in.requireOfNew(!file.hasPackage(), "a file has only one package");
             file.setPackage(in.name());
             in.expect(";");
         } else if (in.takes("import")) {

@@ -13,6 +13,7 @@ final class ProtoTokens {
     private static final Pattern GAP = Pattern.compile("(?s)(?:[\\s\\x{FEFF}]++|//[^\\n]*+|/\\*.*?\\*/)*+");
     private static final Pattern TOKEN = Pattern.compile(
             "(?s)[A-Za-z_]\\w*+|\\.?\\d(?:[eE][+-]|[\\w.])*+|\"(?:[^\"\\\\]++|\\\\.)*+\"|'(?:[^'\\\\]++|\\\\.)*+'|/\\*|.|");
+    private static final Pattern WORD_PART = Pattern.compile("[\\w.-]+");
     private static final Set<String> UNCLOSED = Set.of("\"", "'", "/*");
 
     private final String text;
@@ -83,8 +84,9 @@ final class ProtoTokens {
         return next.startsWith("\"") || next.startsWith("'");
     }
 
+    /** In a stored text it may begin with a digit. */
     String word() {
-        if (!isAtWord()) {
+        if (!isAtWord() && (isStrict || !next.matches("\\d[\\w.]*"))) {
             throw expected("a name");
         }
         return take();
@@ -99,6 +101,17 @@ final class ProtoTokens {
             name.append(joint).append(joint.endsWith(".") ? word() : joint.equals("-") ? take() : "");
         }
         return name.toString();
+    }
+
+    /** Takes what follows a token without a gap, up to the next sign. Only a stored text has words like {@code a-b} or {@code 1-2}. */
+    String restOfWord() {
+        StringBuilder rest = new StringBuilder();
+        while (!isStrict
+                && WORD_PART.matcher(next).matches()
+                && WORD_PART.matcher(text.substring(position - 1, position)).matches()) {
+            rest.append(take());
+        }
+        return rest.toString();
     }
 
     int integer() {

@@ -146,6 +146,22 @@ final class ProtobufSchemaTest {
                 .hasMessageContaining(reason);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            package a; package b; message A {}                   | b.A
+            package 1x.y; message A {}                           | 1x.y.A
+            message A { optional int32 a = 1 [json_name = x]; }  | A
+            message A { optional string a = 1 [default = a.b]; } | A
+            option my-option = 1; message A {}                   | A
+            option (since) = 2024-01-31; message A {}            | A
+            package option.v1; message A { oneof o { option.v1.A a = 1; } } | option.v1.A
+            """)
+    void whatAnEarlierReleaseStoredStillParsesThoughProtocRefusesIt(String text, String name) throws Exception {
+        assertThat(SchemaParser.ofStored(SchemaFormat.PROTOBUF, text, List.of()).recordName())
+                .isEqualTo(name);
+        assertThatThrownBy(() -> exactly(text)).isInstanceOf(InvalidSchemaException.class);
+    }
+
     @Test
     void refusesDeepTextAndKeepsAStoredSchemaWithoutItsImport() throws Exception {
         assertThatThrownBy(() -> proto3("message A {".repeat(10_000) + "}".repeat(10_000)))
