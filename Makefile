@@ -206,7 +206,7 @@ bench-failover:
 
 docker-image:
 	$(PRODUCT) package -pl cli -am
-	$(if $(BASE),,docker image inspect lograft/base > /dev/null 2>&1 || docker/base-image.sh)
+	$(if $(BASE),,docker run --rm --pull never --network none lograft/base bash -c : > /dev/null 2>&1 || docker/base-image.sh)
 	docker build --build-arg BASE=$(or $(BASE),lograft/base) -f docker/Dockerfile --target prebuilt \
 		-t lograft/broker -t lograft/broker:$(VERSION) .
 

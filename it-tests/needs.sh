@@ -157,5 +157,6 @@ tags_to_leave_out() {
 start_docker() {
   engine=$PWD/target/docker-engine
   docker/engine.sh up "$engine"
-  if ! docker image inspect lograft/base > /dev/null 2>&1; then docker/base-image.sh; fi
+  # The base image of an earlier version has no bash.
+  if ! docker run --rm --pull never --network none lograft/base bash -c : > /dev/null 2>&1; then docker/base-image.sh; fi
 }

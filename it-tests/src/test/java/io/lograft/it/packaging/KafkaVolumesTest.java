@@ -44,6 +44,13 @@ class KafkaVolumesTest {
         assertThat(start(ANONYMOUS, "/bitnami rw")).startsWith(warning).endsWith("OWN/log");
     }
 
+    @Test
+    void metadataInTheImagesOwnVolumeAreNotLeftBehind() throws Exception {
+        Files.createFile(Files.createDirectory(own.resolve("metadata")).resolve("meta.properties"));
+
+        assertThat(start(ANONYMOUS, "/bitnami rw")).endsWith("OWN/log");
+    }
+
     /** Returns the warnings, and then the log directory. */
     private String start(String ownVolume, String mount) throws Exception {
         Files.write(
