@@ -11,12 +11,15 @@ import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -49,6 +52,22 @@ public final class BucketLease {
     private final EventLoop loop;
     private final long intervalMs;
     private final long deleteDelayMs;
+
+    /** The leases in this process's first listing after a broker's registration. */
+    private record FirstListing(BrokerImage registered, List<LeaseKey> leases) {
+        /** An original whose metadata stand still looks like its copy's predecessor, but goes on renewing. */
+        boolean showsRenewalByReplaced(LeaseKey lease) {
+            return lease.index() < registered.epoch()
+                    && !lease.incarnation().equals(registered.incarnation().toString())
+                    && !leases.contains(lease);
+        }
+
+        FirstListing orNewer(FirstListing other) {
+            return other.registered.epoch() > registered.epoch() ? other : this;
+        }
+    }
+
+    private final Map<BrokerId, FirstListing> firstListings = new ConcurrentHashMap<>();
 
     /** Until then this broker counts as having no twin. It is the least value until a listing has shown that. */
     private volatile long aloneUntilMs = Long.MIN_VALUE;
@@ -94,7 +113,7 @@ public final class BucketLease {
                 own.incarnation().toString(),
                 image.remote().origin().map(MetadataRecord.OriginRecord::source).orElse(""));
 
-        var unused = leasesOf(store, image.clusterId())
+        var unused = ownLeases(store)
                 .thenCompose(former -> guard(store)
                         .put(lease.key(), List.of(ByteBuffer.allocate(1)))
                         .thenApply(stored -> former.stream()
@@ -124,15 +143,30 @@ public final class BucketLease {
                         .toList());
     }
 
+    private CompletableFuture<List<LeaseKey>> ownLeases(StoreCalls store) {
+        ClusterImage before = metadata.get();
+        return leasesOf(store, before.clusterId()).thenApply(leases -> {
+            for (BrokerImage broker : before.brokers().values()) {
+                firstListings.merge(broker.id(), new FirstListing(broker, leases), FirstListing::orNewer);
+            }
+            return leases;
+        });
+    }
+
     private boolean isOfRunningTwin(LeaseKey lease) {
-        return lease.untilMs() > clock().wallMs() && lease.isOfTwin(metadata.get());
+        FirstListing first = firstListings.get(lease.broker());
+        // A dead process's last write may arrive late. It must not hold up deletions for long, whatever its clock said.
+        boolean isRenewed = first != null
+                && first.showsRenewalByReplaced(lease)
+                && lease.untilMs() - clock().wallMs() <= 2 * INTERVALS * intervalMs;
+        return lease.untilMs() > clock().wallMs() && (lease.isOfTwin(metadata.get()) || isRenewed);
     }
 
     private CompletableFuture<Void> requireNoTwin(StoreCalls store) {
         if (clock().nowMs() < aloneUntilMs) {
             return CompletableFuture.completedFuture(null);
         }
-        return leasesOf(store, metadata.get().clusterId()).thenCompose(this::requireNoTwinAmong);
+        return ownLeases(store).thenCompose(this::requireNoTwinAmong);
     }
 
     private CompletableFuture<Void> requireNoTwinAmong(List<LeaseKey> leases) {
@@ -198,7 +232,7 @@ public final class BucketLease {
                 return store.put(key, parts);
             }
             // A write destroys nothing, so it is tried if the listing fails. Its own failure then tells what is wrong.
-            return leasesOf(store, metadata.get().clusterId())
+            return ownLeases(store)
                     .handle((leases, failure) -> failure == null
                             ? requireNoTwinAmong(leases)
                             : CompletableFuture.<Void>completedFuture(null))

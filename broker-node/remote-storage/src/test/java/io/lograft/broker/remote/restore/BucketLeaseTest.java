@@ -29,6 +29,7 @@ final class BucketLeaseTest {
     private final TieredBroker original = RestoreRig.tiered();
     private final StoreCalls store = RestoreRig.bucket(original).store();
     private boolean isRunning = true;
+    private Duration interval = Duration.ofSeconds(1);
     private ClusterImage copied;
     private StoreCalls ofOriginal;
     private List<String> objects;
@@ -44,7 +45,7 @@ final class BucketLeaseTest {
 
     private StoreCalls start(Supplier<ClusterImage> image) {
         BrokerRef self = image.get().broker(RestoreRig.SELF).orElseThrow().ref();
-        BucketLease lease = new BucketLease(() -> self, image, original.loop(), Duration.ofSeconds(1), DELAY_MS);
+        BucketLease lease = new BucketLease(() -> self, image, original.loop(), interval, DELAY_MS);
         lease.start(store);
         return lease.guard(store);
     }
@@ -94,6 +95,31 @@ final class BucketLeaseTest {
         original.pass(15_000);
         assertThat(copy.put("cluster/a", BYTE)).isCompleted();
         assertThat(RestoreRig.keys(original, LeaseKey.prefix("cluster"), "")).hasSize(1);
+    }
+
+    @Test
+    void aCopyOfAQuietOriginalDeletesNothingOnceThatHasRenewed() {
+        isRunning = false;
+        interval = Duration.ofMinutes(1);
+        ClusterImage quiet = original.image();
+        start(() -> quiet);
+        original.pass(5_000);
+        StoreCalls copy = restartWith(quiet);
+        original.pass(70_000);
+
+        assertRefused(copy.delete(objects), "another cluster with this id");
+    }
+
+    @Test
+    void theLastLeaseOfAPredecessorIsNoRenewal() {
+        interval = Duration.ofMinutes(1);
+        start(() -> isRunning ? original.image() : ClusterImage.empty());
+        original.pass(1_000);
+        isRunning = false;
+        StoreCalls restarted = restartWith(original.image());
+        original.pass(70_000);
+
+        assertThat(restarted.delete(objects)).isCompleted();
     }
 
     @Test
