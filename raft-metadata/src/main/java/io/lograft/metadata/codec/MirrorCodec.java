@@ -72,8 +72,8 @@ final class MirrorCodec {
                 stored.getNameGroupsAtRiskBuilder().setMirror(named.mirror()).addAllGroups(groups(named.groups()));
             case MirrorChange.SetThrottle(String name, long rate) ->
                 stored.getSetThrottleBuilder().setMirror(name).setBytesPerSecond(rate);
-            case MirrorChange.FollowAccess(String name, FollowedAccess.Scope scope) ->
-                stored.getFollowAccessBuilder().setMirror(name).setScope(scope(scope));
+            case MirrorChange.FollowAccess(Mirror mirror, FollowedAccess.Scope scope) ->
+                stored.getFollowAccessBuilder().setMirror(mirror(mirror)).setScope(scope(scope));
             case MirrorChange.CopyAccess copy ->
                 stored.getCopyAccessBuilder()
                         .setMirror(copy.mirror())
@@ -143,7 +143,7 @@ final class MirrorCodec {
                         stored.getSetThrottle().getBytesPerSecond());
             case FOLLOW_ACCESS ->
                 new MirrorChange.FollowAccess(
-                        stored.getFollowAccess().getMirror(),
+                        mirror(stored.getFollowAccess().getMirror()),
                         scope(stored.getFollowAccess().getScope()));
             case COPY_ACCESS -> accessCopy(stored.getCopyAccess());
             case COPY_GAPS ->

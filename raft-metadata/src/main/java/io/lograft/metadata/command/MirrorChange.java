@@ -80,7 +80,7 @@ public sealed interface MirrorChange {
     record SetThrottle(String mirror, long bytesPerSecond) implements OfStandby {}
 
     /** Chooses which ACLs and users are copied from now on. Those that were copied stay. */
-    record FollowAccess(String mirror, FollowedAccess.Scope scope) implements OfStandby {}
+    record FollowAccess(Mirror mirror, FollowedAccess.Scope scope) implements OfStandby {}
 
     /** Changes ACLs and users together with {@link FollowedAccess#seen}, if the mirror runs and still has this scope. */
     record CopyAccess(

@@ -60,8 +60,8 @@ public final class MirrorRules {
                 ofMirror(image, step.mirror(), mirror -> ChangeOverRules.decide(image, mirror, step));
             case MirrorChange.SetThrottle(String name, long rate) ->
                 ofMirror(image, name, mirror -> throttle(mirror, rate));
-            case MirrorChange.FollowAccess(String name, FollowedAccess.Scope scope) ->
-                ofMirror(image, name, mirror -> followAccess(image, mirror, scope));
+            case MirrorChange.FollowAccess follow ->
+                ofMirror(image, follow.mirror().name(), mirror -> followAccess(image, mirror, follow));
             case MirrorChange.CopyAccess copy ->
                 ofMirror(image, copy.mirror(), mirror -> copyAccess(image, mirror, copy));
             case MirrorChange.CopyGaps copy -> ofLink(image, copy.topic(), link -> copyGaps(image, link, copy.gaps()));
@@ -176,12 +176,17 @@ public final class MirrorRules {
                 : done(List.of(new MetadataRecord.MirrorRecord(mirror.throttledTo(bytesPerSecond))));
     }
 
-    private static Decision followAccess(ClusterImage image, Mirror mirror, FollowedAccess.Scope scope) {
+    private static Decision followAccess(ClusterImage image, Mirror mirror, MirrorChange.FollowAccess follow) {
+        // Replacing a mirror takes fewer rights than trusting its source with ACLs and users.
+        if (!mirror.source().equals(follow.mirror().source())) {
+            return Decision.refused(
+                    ErrorCode.UNSAFE_CHANGE, "mirror " + mirror.name() + " was replaced by one with another source");
+        }
         MirrorProgress progress = image.mirrors().progress(mirror.name());
         return mirror.state() == Mirror.State.ENDED
                 ? hasEnded(mirror)
                 : done(List.of(new MetadataRecord.MirrorProgressRecord(
-                        progress.with(progress.access().in(scope)))));
+                        progress.with(progress.access().in(follow.scope())))));
     }
 
     private static Decision copyAccess(ClusterImage image, Mirror mirror, MirrorChange.CopyAccess copy) {

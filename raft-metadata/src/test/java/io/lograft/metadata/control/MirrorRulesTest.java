@@ -208,12 +208,22 @@ class MirrorRulesTest {
                 List.of(6L));
         assertThat(submit(copy).message()).contains("no longer copies");
 
-        accept(new MirrorChange.FollowAccess("old", FollowedAccess.Scope.USERS));
+        accept(new MirrorChange.FollowAccess(MIRROR, FollowedAccess.Scope.USERS));
         accept(copy);
         assertThat(image.access().values()).containsExactly(block);
 
         accept(new MirrorChange.Switch("old", Mirror.State.ENDED));
         assertThat(submit(copy).message()).contains("no longer copies");
+    }
+
+    @Test
+    void trustInASourceDoesNotPassToAnotherMirrorOfTheSameName() {
+        accept(new MirrorChange.Remove("old"));
+        accept(new MirrorChange.Define(mirror("old", "other")));
+
+        assertThat(submit(new MirrorChange.FollowAccess(MIRROR, FollowedAccess.Scope.USERS))
+                        .error())
+                .isEqualTo(ErrorCode.UNSAFE_CHANGE);
     }
 
     @Test

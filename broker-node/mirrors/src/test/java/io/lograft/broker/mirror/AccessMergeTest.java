@@ -28,7 +28,8 @@ final class AccessMergeTest {
 
     @BeforeEach
     void followUsers() {
-        model.change(new MirrorChange.FollowAccess(MIRROR, FollowedAccess.Scope.USERS));
+        model.change(new MirrorChange.FollowAccess(
+                model.image().mirrors().named(MIRROR).orElseThrow(), FollowedAccess.Scope.USERS));
     }
 
     @Test
@@ -62,7 +63,8 @@ final class AccessMergeTest {
     void usersStayWhenOnlyAclsAreFollowed() {
         BlockedUser block = new BlockedUser("eve");
         assertThat(copy(ALICE, block)).hasSize(2);
-        model.change(new MirrorChange.FollowAccess(MIRROR, FollowedAccess.Scope.ACLS));
+        model.change(new MirrorChange.FollowAccess(
+                model.image().mirrors().named(MIRROR).orElseThrow(), FollowedAccess.Scope.ACLS));
 
         assertThat(copy(ALICE)).containsExactlyInAnyOrder(ALICE, block);
     }

@@ -10,9 +10,11 @@ import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.MirrorsImage;
 import io.lograft.model.Amount;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
@@ -30,9 +32,10 @@ record AccessSync(
         List<String> notes) {
     /** Reads and applies what the mirror follows, which may be nothing. */
     static CompletableFuture<Void> follow(MirrorContext context, Mirror mirror, MirrorLoop loop) {
-        FollowedAccess.Scope scope =
-                context.image().mirrors().progress(mirror.name()).access().scope();
-        return scope == FollowedAccess.Scope.NONE
+        MirrorsImage mirrors = context.image().mirrors();
+        FollowedAccess.Scope scope = mirrors.progress(mirror.name()).access().scope();
+        boolean isReplaced = !mirrors.named(mirror.name()).map(Mirror::source).equals(Optional.of(mirror.source()));
+        return isReplaced || scope == FollowedAccess.Scope.NONE
                 ? CompletableFuture.completedFuture(null)
                 : read(context, mirror, loop.source(), scope).thenCompose(AccessSync::apply);
     }

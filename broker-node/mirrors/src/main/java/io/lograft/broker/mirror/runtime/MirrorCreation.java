@@ -199,7 +199,7 @@ final class MirrorCreation {
         MirrorContext.await(context.change(new MirrorChange.Define(mirror)));
         MirrorContext.await(context.changeAll(takeOvers));
         if (access.scope() != FollowedAccess.Scope.NONE && context.keepsStandby()) {
-            MirrorContext.await(context.change(new MirrorChange.FollowAccess(mirror.name(), access.scope())));
+            MirrorContext.await(context.change(new MirrorChange.FollowAccess(mirror, access.scope())));
             // The entries are here already, and this stores their fingerprints.
             MirrorContext.await(context.changeAll(
                     copies.stream().map(MirrorCreation::withoutEntries).toList()));

@@ -176,7 +176,8 @@ public final class MirrorRuntime implements AutoCloseable {
     }
 
     public void alter(AlterMirrorRequest request) {
-        String name = context.mirror(request.getName()).name();
+        Mirror mirror = context.mirror(request.getName());
+        String name = mirror.name();
         MirrorContext.await(context.change(
                 switch (request.getAction()) {
                     case MIRROR_ACTION_PAUSE -> new MirrorChange.Switch(name, Mirror.State.PAUSED);
@@ -185,7 +186,7 @@ public final class MirrorRuntime implements AutoCloseable {
                     case MIRROR_ACTION_THROTTLE ->
                         new MirrorChange.SetThrottle(name, request.getThrottleBytesPerSecond());
                     case MIRROR_ACTION_ACCESS ->
-                        new MirrorChange.FollowAccess(name, readableScope(context.mirror(name), request.getAccess()));
+                        new MirrorChange.FollowAccess(mirror, readableScope(mirror, request.getAccess()));
                     case MIRROR_ACTION_UNSPECIFIED, UNRECOGNIZED ->
                         throw new MirrorException(ErrorCode.INVALID_REQUEST, "the request names no known action");
                 }));
