@@ -23,6 +23,9 @@ final class AssignedPartitions {
     /** Counts started partitions, so that each has its own range of generations. */
     private long startedCount;
 
+    /** So many had been started when all last had a position. A partition never loses its position. */
+    private long positionedCount;
+
     AssignedPartitions(ConsumerRuntime runtime, LogEdge reset) {
         this.runtime = runtime;
         this.reset = reset;
@@ -85,11 +88,15 @@ final class AssignedPartitions {
 
     /** Throws if a partition cannot be read before the application seeks. */
     void requirePositions() {
+        if (positionedCount == startedCount) {
+            return;
+        }
         assigned.forEach((partition, read) -> {
             if (read.isUnpositioned()) {
                 throw noPosition(partition);
             }
         });
+        positionedCount = startedCount;
     }
 
     static LograftException noPosition(TopicPartition partition) {

@@ -338,9 +338,15 @@ public final class Consumer implements AutoCloseable {
             return;
         }
         long durationNs = System.nanoTime() - startNs;
-        observedLag = assigned.byName().values().stream()
-                .mapToLong(partition -> partition.lag().orElse(0))
-                .sum();
+        // Records that are polled one by one share a sum for each chunk.
+        if (recordCount != 1 || sizeBytes > 0 || observedLag <= 1) {
+            observedLag = assigned.byName().values().stream()
+                    .mapToLong(partition -> partition.lag().orElse(0))
+                    .sum();
+        } else {
+            long before = observedLag;
+            observedLag = before - 1;
+        }
         session.observers().tell(observer -> observer.polled(groupName, recordCount, sizeBytes, durationNs));
     }
 

@@ -11,8 +11,9 @@ package io.lograft.client.queue;
 public interface QueueHandler {
     /**
      * A return acknowledges the record and an exception retries it, unless the handler has settled it itself. The worker
-     * first waits for each future of {@code Producer.send} that the handler has not joined, and retries if one fails.
-     * Give work with other futures to {@link QueueConsumer#processAsync}.
+     * first waits for each future of {@code Producer.send} that the handler has not joined, and retries if one fails
+     * and no stage such as {@code exceptionally} recovers from that. Give work with other futures to
+     * {@link QueueConsumer#processAsync}.
      */
     void handle(Delivery delivery) throws Exception;
 }

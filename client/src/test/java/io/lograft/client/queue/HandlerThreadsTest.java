@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lograft.client.transport.queue.HandlerSends;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class HandlerThreadsTest {
@@ -37,6 +38,26 @@ class HandlerThreadsTest {
                         })
                         .handle(null))
                 .isInstanceOf(InterruptedException.class);
+    }
+
+    @Test
+    void aStageThatRecoversFromAFailedSendSavesItsHandler() throws Exception {
+        sendAndFail(sent -> sent.exceptionally(failure -> "skipped"));
+        sendAndFail(sent -> sent.thenApply(String::length).handleAsync((length, failure) -> "skipped"));
+
+        assertThatThrownBy(() -> sendAndFail(sent -> sent.thenApply(String::length)))
+                .hasMessage("too large");
+        assertThatThrownBy(() -> sendAndFail(sent -> sent.exceptionallyCompose(CompletableFuture::failedFuture)))
+                .hasMessage("too large");
+    }
+
+    private static void sendAndFail(Function<CompletableFuture<String>, CompletableFuture<?>> stages) throws Exception {
+        HandlerThreads.awaitingSends(delivery -> {
+                    CompletableFuture<String> sent = new CompletableFuture<>();
+                    var unused = stages.apply(HandlerSends.note(sent));
+                    sent.completeExceptionally(new IOException("too large"));
+                })
+                .handle(null);
     }
 
     @Test

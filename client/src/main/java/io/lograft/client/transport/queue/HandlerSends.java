@@ -2,7 +2,10 @@ package io.lograft.client.transport.queue;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Queue;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -16,9 +19,17 @@ public final class HandlerSends implements AutoCloseable {
 
     private final Deque<Noted<?>> sends = new ArrayDeque<>();
 
-    /** Knows whether the handler has asked for its outcome. */
+    /** Knows whether the handler has asked for its outcome, and which stages depend on it. */
     private static final class Noted<T> extends CompletableFuture<T> {
+        private final Queue<Noted<?>> dependents = new ConcurrentLinkedQueue<>();
         private volatile boolean isObserved;
+
+        @Override
+        public <U> CompletableFuture<U> newIncompleteFuture() {
+            Noted<U> dependent = new Noted<>();
+            dependents.add(dependent);
+            return dependent;
+        }
 
         @Override
         public T join() {
@@ -36,6 +47,27 @@ public final class HandlerSends implements AutoCloseable {
         public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
             isObserved = true;
             return super.get(timeout, unit);
+        }
+
+        /** Waits for the outcome. False for a failure that the handler has neither asked for nor recovered from. */
+        boolean endsWell() throws InterruptedException {
+            Deque<Noted<?>> stages = new ArrayDeque<>();
+            for (Noted<?> stage = this; stage != null; stage = stages.poll()) {
+                if (stage.isObserved || stage.succeeds()) {
+                    return true;
+                }
+                stages.addAll(stage.dependents);
+            }
+            return false;
+        }
+
+        private boolean succeeds() throws InterruptedException {
+            try {
+                super.get();
+                return true;
+            } catch (ExecutionException | CancellationException failed) {
+                return false;
+            }
         }
 
         boolean isSettled() {
@@ -68,10 +100,10 @@ public final class HandlerSends implements AutoCloseable {
         return noted;
     }
 
-    /** Waits for the sends that the handler has not waited for itself, and throws the first failure among them. */
+    /** Waits for the sends that the handler has not waited for itself, and throws the first unhandled failure. */
     public void await() throws InterruptedException, ExecutionException {
         for (Noted<?> send : sends) {
-            if (!send.isSettled()) {
+            if (!send.endsWell()) {
                 send.get();
             }
         }
