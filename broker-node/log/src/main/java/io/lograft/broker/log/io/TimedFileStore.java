@@ -77,6 +77,11 @@ public final class TimedFileStore implements FileStore {
     }
 
     @Override
+    public long drawNumber() {
+        return store.drawNumber();
+    }
+
+    @Override
     public List<String> list(String directory) throws IOException {
         return call(DiskTimer.Kind.OTHER, () -> store.list(directory));
     }
