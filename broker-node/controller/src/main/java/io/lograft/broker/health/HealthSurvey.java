@@ -59,12 +59,12 @@ final class HealthSurvey {
 
     /** True if so many brokers stall or have broken links that the cause is probably one that all share. */
     boolean isWidespread() {
-        return isMajority(stallingCount() + blamedForLinks.size());
+        return isMajority(troubledCount());
     }
 
     /** The same if the silent brokers are no better off. A new controller has not heard them yet. */
     boolean mayBeWidespread() {
-        return isMajority(stallingCount() + blamedForLinks.size() + liveCount() - vitals.size());
+        return isMajority(troubledCount() + liveCount() - vitals.size());
     }
 
     private boolean isMajority(long count) {
@@ -75,9 +75,9 @@ final class HealthSurvey {
         return image.replicaBrokers().stream().filter(BrokerImage::isLive).count();
     }
 
-    private long stallingCount() {
-        return vitals.values().stream()
-                .filter(own -> isNearStall(own.stalledMs()))
+    private long troubledCount() {
+        return vitals.entrySet().stream()
+                .filter(own -> isNearStall(own.getValue().stalledMs()) || blamedForLinks.containsKey(own.getKey()))
                 .count();
     }
 

@@ -120,6 +120,13 @@ final class HealthJudgeTest {
     }
 
     @Test
+    void aBrokerWithABrokenLinkAndAStallingDiskIsNoMajority() {
+        links(2, 0, 3);
+        disk(3, 1_500, 2, 0);
+        assertThat(after(3_000)).containsExactly("3 BROKEN_LINK EXCLUDED");
+    }
+
+    @Test
     void theBrokerWithTheMostBrokenLinksIsBlamed() {
         links(2, 0, 1);
         links(3, 0, 1);
