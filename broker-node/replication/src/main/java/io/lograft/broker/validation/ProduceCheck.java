@@ -62,14 +62,18 @@ public final class ProduceCheck {
     /** The view of a batch to give to {@link #finish} and to the schemas, so that both share one decompression. */
     public RecordBatch forAllChecks(RecordBatch batch) {
         boolean isReadTwice = rules.schemas().checksAnything() && batch.header().codecBits() != Compression.NONE.bits();
-        return isReadTwice ? batch.decompressedOnce(PLAIN_BYTES_MAX) : batch;
+        return isReadTwice ? batch.decompressedOnce(plainBytesMax(batch.header())) : batch;
+    }
+
+    private int plainBytesMax(BatchHeader header) {
+        boolean isRewritten = rules.areKeysNeeded() || changesCodec(header);
+        return isRewritten ? RewriteLimit.DECOMPRESSED_BYTES_MAX : PLAIN_BYTES_MAX;
     }
 
     /** Checks the records of a batch in which {@link #checkFrame} found nothing, and gives it the topic's codec. */
     public BatchVerdict finish(RecordBatch batch, long wallMs) {
         TimestampRules times = rules.timestamps();
-        boolean isRewritten = rules.areKeysNeeded() || changesCodec(batch.header());
-        int plainBytesMax = isRewritten ? RewriteLimit.DECOMPRESSED_BYTES_MAX : PLAIN_BYTES_MAX;
+        int plainBytesMax = plainBytesMax(batch.header());
         Optional<BatchFault> fault =
                 validator.checkRecords(batch, plainBytesMax, times.earliestMs(wallMs), times.latestMs(wallMs));
         if (fault.isEmpty() && rules.areKeysNeeded()) {
