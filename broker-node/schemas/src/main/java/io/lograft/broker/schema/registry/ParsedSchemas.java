@@ -118,11 +118,13 @@ public final class ParsedSchemas {
             RegistryImage image,
             String context,
             SchemaDefinition definition,
-            Set<String> seen,
+            Set<Object> seen,
             List<SchemaSource> sources) {
         for (SchemaReference reference : definition.references()) {
             VersionName name = VersionName.of(reference, context);
-            if (!seen.add(reference.name())) {
+            // Avro finds a type by the name in its text, so the references to two subjects may share a name.
+            boolean isAvro = definition.type().equals(SchemaFormat.AVRO.name());
+            if (!seen.add(isAvro ? List.of(reference.name(), name.subject()) : reference.name())) {
                 continue;
             }
             if (seen.size() > SchemaLimits.REFERENCES_MAX) {

@@ -6,6 +6,7 @@ import io.lograft.broker.schema.registry.RegistryRecord.Version;
 import io.lograft.model.SchemaDefinition;
 import io.lograft.model.SchemaVersion;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -162,9 +163,15 @@ public final class RegistryImage {
                 .map(schemas::get);
     }
 
-    /** Several contexts, or several ids of an imported registry, may have the same GUID. */
+    /**
+     * Several contexts, or several ids of an imported registry, may have the same GUID. Schemas that refer to replaced
+     * versions come last, because their source now means the newer ones by that GUID.
+     */
     public List<Schema> schemasWithGuid(String guid) {
-        return byGuid.of(guid).stream().map(schemas::get).toList();
+        return byGuid.of(guid).stream()
+                .map(schemas::get)
+                .sorted(Comparator.comparing(ReplacedVersions::areUsedBy))
+                .toList();
     }
 
     /** Includes all schemas that have this text or this fingerprint. */

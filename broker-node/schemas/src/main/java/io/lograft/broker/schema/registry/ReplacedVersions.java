@@ -57,6 +57,10 @@ final class ReplacedVersions {
         return new Schema(referrer.id(), referrer.guid(), definition, referrer.fingerprint());
     }
 
+    static boolean areUsedBy(Schema schema) {
+        return !asRegistered(schema.definition()).equals(schema.definition());
+    }
+
     /** A schema with the references that its author gave it. */
     static SchemaDefinition asRegistered(SchemaDefinition definition) {
         return renaming(

@@ -146,7 +146,9 @@ class RegistryCopyTest {
 
         assertThat(target.ask("GET /schemas/ids/2/schema?format=resolved").body())
                 .isEqualTo(old);
-        for (String path : List.of("/schemas/ids/5?format=resolved", "/subjects/sales-value/versions/latest")) {
+        String byGuid = "/schemas/guids/"
+                + source.ask("GET /schemas/ids/5").json().get("guid").getAsString();
+        for (String path : List.of("/schemas/ids/5?format=resolved", "/subjects/sales-value/versions/latest", byGuid)) {
             assertThat(target.ask("GET " + path)).isEqualTo(source.ask("GET " + path));
         }
         assertThat(mirror.copyAll()).isEmpty();

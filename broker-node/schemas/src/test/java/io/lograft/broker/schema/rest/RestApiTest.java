@@ -39,6 +39,17 @@ class RestApiTest {
         assertThat(api.ask("GET /schemas/guids/" + guid + "/ids").quoted()).isEqualTo("[{'context':'.','id':1}]");
     }
 
+    @Test
+    void avroReferencesToTwoSubjectsMayShareAName() {
+        String refers = ",'references':[{'name':'part','subject':'%s','version':1}]";
+        api.register("order", "{'type':'record','name':'Order','fields':[]}");
+        api.register("box", BOX, refers.formatted("order"));
+
+        assertThat(api.register("both", "['Box','Order']", refers.formatted("box"))
+                        .number("id"))
+                .isEqualTo(3);
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             GET /subjects/none/versions                   |                              | 40401
