@@ -18,8 +18,9 @@ from .v1 import metadata_pb2
 
 _BUFFER_BYTES = 32 << 20
 _BUFFER_RECORDS = 10_000
-# This many records of stalled partitions leave the buffer's records to the others.
+# So many records and bytes of stalled partitions leave the buffer to the others.
 _STALLED_RECORDS_MAX = 100_000
+_STALLED_BYTES_MAX = 96 << 20
 # A topic in use is described again after this time. A description of twice the age is not used.
 _REFRESH_SECONDS = 10.0
 # Another process may be creating the topic.
@@ -60,6 +61,7 @@ class Outbox:
         self.count = 0
         self._bytes = 0
         self._stalled_count = 0
+        self._stalled_bytes = 0
         self._partitioners: dict[str, Partitioner] = {}
         self._lookups_due: dict[str, float] = {}
         self._unplaced: dict[str, deque[tuple[Queued, Future[Published]]]] = {}
@@ -67,7 +69,7 @@ class Outbox:
         self._newest: dict[Partition, Batch] = {}
 
     def has_room(self) -> bool:
-        return self._bytes < _BUFFER_BYTES and self.count - self._stalled_count < _BUFFER_RECORDS
+        return self._bytes - self._stalled_bytes < _BUFFER_BYTES and self.count - self._stalled_count < _BUFFER_RECORDS
 
     def is_settled_up_to(self, number: int) -> bool:
         return all(batch.number > number for batch in self._batches) and all(
@@ -175,8 +177,9 @@ class Outbox:
     def on_tick(self, now: float, cause: LograftError | None) -> None:
         """Fails the records whose time is over. The cause is why no stream works, if none does."""
         self.give_up(now - self._timeout, f"within {self._timeout:g} s", cause)
-        stalled = sum(batch.unsettled for batch in self._batches if batch.partition in self.window.stalled)
-        self._stalled_count = min(stalled, _STALLED_RECORDS_MAX)
+        stalled = [batch for batch in self._batches if batch.partition in self.window.stalled]
+        self._stalled_count = min(sum(batch.unsettled for batch in stalled), _STALLED_RECORDS_MAX)
+        self._stalled_bytes = min(sum(batch.size for batch in stalled), _STALLED_BYTES_MAX)
         oldest = now - 2 * _REFRESH_SECONDS
         self._partitioners = {topic: each for topic, each in self._partitioners.items() if each.described_at > oldest}
 

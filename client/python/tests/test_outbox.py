@@ -61,6 +61,16 @@ class OutboxTest(unittest.TestCase):
         self.answer(late, [0])
         self.assertEqual((self.requests(), self.outbox.count, self.outbox.window.stalled), ([], 0, {}))
 
+    def test_large_stalled_records_leave_room_up_to_a_limit(self):
+        self.stall()
+        has_room = []
+        for _ in range(2):
+            for _ in range(80):
+                self.add(0, key=bytes(1 << 20))
+            self.outbox.on_tick(1.0, None)
+            has_room.append(self.outbox.has_room())
+        self.assertEqual(has_room, [True, False])
+
     def test_an_unknown_partition_is_retried_while_the_description_has_it(self):
         def refuse():
             (request,) = self.requests()
