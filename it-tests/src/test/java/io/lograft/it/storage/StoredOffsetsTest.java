@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.client.Consumer;
+import io.lograft.client.ConsumerOptions;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.client.Lograft;
 import io.lograft.client.NamedProducer;
 import io.lograft.client.OffsetAndMetadata;
+import io.lograft.client.OffsetReset;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerOptions;
 import io.lograft.client.ProducerRecord;
@@ -15,6 +17,7 @@ import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.Operator;
 import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -74,6 +77,16 @@ class StoredOffsetsTest {
         }
         assertKafkaReads(150, 80);
         assertKafkaReads(90, 90);
+
+        restored.runs("topic delete-records orders:0 --before " + 2 * OffsetGaps.STEP);
+        assertKafkaReads(100, 80);
+        try (Lograft cluster = Lograft.connect(second.bootstrap());
+                Consumer consumer = cluster.consumer(
+                        ConsumerOptions.builder().offsetReset(OffsetReset.ERROR).build())) {
+            consumer.assign(ORDERS);
+            consumer.seek(ORDERS, new OffsetAndMetadata(100, lostEpoch, ""));
+            assertThat(consumer.poll(Operator.WAIT).getFirst().offset()).isEqualTo(2 * OffsetGaps.STEP);
+        }
     }
 
     /** Returns the leader epoch of the lost records. Their copies are not lost. */

@@ -43,8 +43,11 @@ public final class PartitionReader {
      * @param loop the caller's own, which owns the cursor
      * @param wake runs, on any thread, when the cursor has something that it did not have at the last look
      */
-    public ReadCursor open(PartitionId id, ReadStart start, Executor loop, Runnable wake) {
+    public ReadCursor open(PartitionId id, ReadStart wanted, Executor loop, Runnable wake) {
         PartitionRuntime partition = partitions.find(id).orElse(null);
+        ReadStart start = partition == null
+                ? wanted
+                : wanted.pastExpiredGap(partition.gaps(), partition.view().logStartOffset());
         ReadCursor cursor = new ReadCursor(partition, start, leaderships, source, loop, wake);
         if (partition == null) {
             Leaderships.Absence absence = leaderships.absence(id);

@@ -1,6 +1,7 @@
 package io.lograft.broker.service.read;
 
 import io.lograft.model.Isolation;
+import io.lograft.model.OffsetGaps;
 
 /**
  * Where a client wants to read a partition, and by which rules.
@@ -20,6 +21,18 @@ public record ReadStart(
     /** Reads up to the high watermark. */
     public ReadStart(long offset, int clientLeaderEpoch, int lastReadEpoch, Style style) {
         this(offset, clientLeaderEpoch, lastReadEpoch, style, Isolation.UNCOMMITTED);
+    }
+
+    /**
+     * Moves a reader to the log start if retention has deleted only a gap before it, so that it has missed no record. A
+     * reader that names the epoch of a lost record stays, and learns that its offset is gone.
+     */
+    ReadStart pastExpiredGap(OffsetGaps gaps, long logStartOffset) {
+        if (offset < 0 || offset >= logStartOffset || gaps.countBetween(offset, logStartOffset) > 0) {
+            return this;
+        }
+        boolean namesLostRecord = lastReadEpoch >= 0 && gaps.countBetween(offset - 1, offset) == 0;
+        return namesLostRecord ? this : new ReadStart(logStartOffset, clientLeaderEpoch, -1, style, isolation, rack);
     }
 
     /** The ways of reading differ in what their clients can bear. */
