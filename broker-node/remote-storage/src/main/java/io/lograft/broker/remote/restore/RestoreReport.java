@@ -9,6 +9,7 @@ import io.lograft.broker.validation.SchemaRules;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.RemoteExtent;
+import io.lograft.metadata.control.OffsetJumps;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.placement.TopicPlacement;
@@ -56,6 +57,10 @@ final class RestoreReport {
                 .addAllNotes(ofMissingSchemas(backup).stream().toList())
                 .addAllNotes(plan.notes())
                 .addAllNotes(offsets.notes());
+        if (!OffsetJumps.arePossibleIn(image)) {
+            report.addNotes("at this cluster's metadata version, lost offsets and schema ids are used again;"
+                    + " run \"lograft metadata upgrade\" before the restore to make them jump");
+        }
         int liveCount = TopicPlacement.candidates(image).size();
         List<String> reduced = new ArrayList<>();
         for (RestorePlan.PlannedTopic topic : plan.topics()) {
