@@ -9,6 +9,7 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.metadata.setting.SettingSection;
 import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
@@ -91,6 +92,23 @@ public record QueueCopy(SortedMap<String, String> settings, SortedMap<PartitionI
     private static boolean isCopied(String key) {
         return SettingTable.ofGroups().containsKey(key)
                 && SettingTable.ofGroups().get(key).section() == SettingSection.QUEUES;
+    }
+
+    /**
+     * Refuses to change a queue that reads other topics here than the mirror's. The source would otherwise choose where
+     * their records go as dead letters.
+     */
+    public static void requireOwnTopics(ClusterImage image, String mirror, List<String> topicsHere) {
+        boolean readsOthers = topicsHere.stream()
+                .flatMap(name -> image.topic(name).stream())
+                .anyMatch(topic -> image.mirrors()
+                        .link(topic.id())
+                        .filter(link -> link.mirror().equals(mirror))
+                        .isEmpty());
+        if (readsOthers) {
+            throw new MirrorException(
+                    ErrorCode.INVALID_REQUEST, "a queue of that name reads topics here that this mirror does not copy");
+        }
     }
 
     /** The change that gives the queue these settings; empty if it has them. */

@@ -1,11 +1,13 @@
 package io.lograft.broker.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.mirror.SourceCluster.GroupState;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -45,6 +47,14 @@ final class QueueCopyTest {
 
         assertThat(copy(0).settings()).containsOnlyKeys("errors.deadletterqueue.topic.name");
         assertThat(copy(0).notes().toString()).contains("value of share.order", "dead-letter topic dead");
+    }
+
+    @Test
+    void aQueueThatReadsOtherTopicsHereIsNotChanged() {
+        QueueCopy.requireOwnTopics(model.image(), ModelChangeOver.MIRROR, List.of("a", "b", "deleted"));
+
+        assertThatThrownBy(() -> QueueCopy.requireOwnTopics(model.image(), "another", List.of("a")))
+                .hasMessageContaining("that this mirror does not copy");
     }
 
     private void read(long finished, Map<String, String> settings) {

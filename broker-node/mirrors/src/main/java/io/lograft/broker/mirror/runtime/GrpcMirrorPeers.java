@@ -30,6 +30,7 @@ import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.RemoteError;
 import io.lograft.wire.WireBytes;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -89,20 +90,21 @@ public record GrpcMirrorPeers(GroupCoordination groups, QueueCoordination queues
     }
 
     @Override
-    public CompletableFuture<Void> prepareQueue(String queue) {
+    public CompletableFuture<List<String>> prepareQueue(String queue) {
         DescribeQueueRequest describe =
                 DescribeQueueRequest.newBuilder().setQueue(queue).build();
         CreateQueueRequest create =
                 CreateQueueRequest.newBuilder().setQueue(queue).build();
         return callCoordinator(queue, QueueServiceGrpc.getDescribeQueueMethod(), describe)
-                .thenAccept(found -> {
+                .<List<String>>thenApply(found -> {
                     if (found.getMembersCount() > 0) {
                         throw new MirrorException(ErrorCode.GROUP_NOT_EMPTY, "the queue has workers");
                     }
+                    return found.getTopicsList();
                 })
                 .exceptionallyCompose(failure -> MirrorException.of(failure).code() == ErrorCode.UNKNOWN_GROUP
                         ? callCoordinator(queue, QueueServiceGrpc.getCreateQueueMethod(), create)
-                                .thenAccept(created -> {})
+                                .thenApply(created -> List.<String>of())
                         : CompletableFuture.failedFuture(failure));
     }
 

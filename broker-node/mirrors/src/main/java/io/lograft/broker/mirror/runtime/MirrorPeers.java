@@ -5,6 +5,7 @@ import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.ReportCopiesResponse;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -21,8 +22,8 @@ public interface MirrorPeers {
     /** Fails with GROUP_NOT_EMPTY if the group has members. */
     CompletableFuture<Void> commit(String group, Map<PartitionId, SourceCluster.Position> offsets);
 
-    /** Creates the queue if it is missing. Fails with GROUP_NOT_EMPTY if it has workers. */
-    CompletableFuture<Void> prepareQueue(String queue);
+    /** Creates the queue if it is missing, and returns its topics. Fails with GROUP_NOT_EMPTY if it has workers. */
+    CompletableFuture<List<String>> prepareQueue(String queue);
 
     /** Every record below is finished; -1 if the queue has not started on the partition. */
     CompletableFuture<Long> queueStart(String queue, PartitionId partition);

@@ -71,7 +71,7 @@ final class OffsetSync {
         this.context = context;
         this.mirror = mirror;
         this.loop = loop;
-        this.queueSync = new QueueSync(context, loop);
+        this.queueSync = new QueueSync(context, mirror.name(), loop);
     }
 
     /** The selected groups of all the source's brokers. */

@@ -16,12 +16,14 @@ final class QueueSync {
     private static final long RENEWAL_MS = 60_000;
 
     private final MirrorContext context;
+    private final String mirror;
     private final Executor loop;
     private final Map<String, QueueCopy> copied = new HashMap<>();
     private long renewedAtMs;
 
-    QueueSync(MirrorContext context, Executor loop) {
+    QueueSync(MirrorContext context, String mirror, Executor loop) {
         this.context = context;
+        this.mirror = mirror;
         this.loop = loop;
         this.renewedAtMs = context.clock().nowMs();
     }
@@ -40,6 +42,7 @@ final class QueueSync {
         // which could then not be mirrored.
         return context.peers()
                 .prepareQueue(queue)
+                .thenAccept(topics -> QueueCopy.requireOwnTopics(context.image(), mirror, topics))
                 .thenCompose(prepared -> context.submitAll(
                         wanted.changeOf(context.image(), queue).stream().toList()))
                 .thenAccept(replies -> replies.forEach(MirrorContext::check))

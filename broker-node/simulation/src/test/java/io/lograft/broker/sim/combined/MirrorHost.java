@@ -140,7 +140,7 @@ final class MirrorHost implements MirrorPeers {
     }
 
     @Override
-    public CompletableFuture<Void> prepareQueue(String queue) {
+    public CompletableFuture<List<String>> prepareQueue(String queue) {
         return overGrpc().prepareQueue(queue);
     }
 
