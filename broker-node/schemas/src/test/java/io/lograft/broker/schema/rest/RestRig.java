@@ -45,7 +45,7 @@ public final class RestRig {
 
     /** A response. */
     public record Reply(int status, String body) {
-        JsonObject json() {
+        public JsonObject json() {
             return JsonParser.parseString(body).getAsJsonObject();
         }
 
