@@ -9,7 +9,7 @@ import { ask } from "./requests.js";
 export function brokerActions({ brokerId, state, voter, controller, fate, denial }) {
   const id = String(brokerId);
   const isDown = state === "fenced";
-  /** @param {"add-voter" | "remove-voter" | "make-controller" | "end-maintenance" | "cancel-retirement"} path @param {string} outcome */
+  /** @param {"add-voter" | "remove-voter" | "make-controller" | "end-maintenance" | "undrain-broker" | "cancel-retirement"} path @param {string} outcome */
   const change = (path, outcome) => async () => {
     await ask(path, { id }, "POST");
     return `Broker ${id} ${outcome}.`;
