@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("kafka")
 @Tag("programs")
 class KafkaMigrationTest {
-    private static final Path GUIDE = Shell.ROOT.resolve("docs/guides/migrate-from-a-running-kafka.md");
+    private static final Path GUIDE = Shell.ROOT.resolve("docs/guides/coming-from-kafka.md");
 
     /** On a slow machine, {@code -Dmirror.brokers=1} makes the kill a restart of the only leader. */
     @RegisterExtension
