@@ -37,6 +37,9 @@ import java.util.Objects;
  * @param lingerMin how long a batch that is not full waits in any case, as with Kafka's {@code linger.ms}, in whole
  *     milliseconds; zero. Fewer batches save brokers CPU time and fsyncs, and compress better. {@code flush}, {@code
  *     close} and a full buffer end the wait. It counts towards {@code deliveryTimeout}, and must be shorter
+ * @param lingersTogether when the {@code lingerMin} of one batch ends, the batches of all other partitions leave with
+ *     it, as with Kafka's producer; false. Records that are spread over many partitions then take fewer requests and
+ *     fsyncs, and wait less. A longer {@code linger} still holds
  */
 public record ProducerOptions(
         Acks acks,
@@ -52,7 +55,8 @@ public record ProducerOptions(
         Duration deliveryTimeout,
         Partitioner partitioner,
         Interceptor interceptor,
-        Duration lingerMin) {
+        Duration lingerMin,
+        boolean lingersTogether) {
     private static final int BATCH_BYTES_MIN = 1 << 10;
     private static final int BATCH_BYTES_MAX = 8 << 20;
 
@@ -75,6 +79,40 @@ public record ProducerOptions(
                 lingerMin.compareTo(deliveryTimeout) < 0,
                 "with a deliveryTimeout of " + deliveryTimeout + ", lingerMin",
                 lingerMin);
+    }
+
+    /** For a producer whose partitions each linger on their own. */
+    public ProducerOptions(
+            Acks acks,
+            boolean isIdempotent,
+            Compression compression,
+            int compressionLevel,
+            int batchBytes,
+            Duration linger,
+            int inFlightMax,
+            long bufferBytes,
+            int recordBytesMax,
+            Duration blockTimeout,
+            Duration deliveryTimeout,
+            Partitioner partitioner,
+            Interceptor interceptor,
+            Duration lingerMin) {
+        this(
+                acks,
+                isIdempotent,
+                compression,
+                compressionLevel,
+                batchBytes,
+                linger,
+                inFlightMax,
+                bufferBytes,
+                recordBytesMax,
+                blockTimeout,
+                deliveryTimeout,
+                partitioner,
+                interceptor,
+                lingerMin,
+                false);
     }
 
     /** With a {@code lingerMin} of zero. */
@@ -175,6 +213,7 @@ public record ProducerOptions(
         private int batchBytes = 128 << 10;
         private Duration linger = Duration.ofMillis(5);
         private Duration lingerMin = Duration.ZERO;
+        private boolean lingersTogether;
         private int inFlightMax = SenderConfig.IN_FLIGHT_MAX;
         private long bufferBytes = 32L << 20;
         private int recordBytesMax = 8 << 20;
@@ -217,6 +256,11 @@ public record ProducerOptions(
 
         public Builder lingerMin(Duration value) {
             lingerMin = value;
+            return this;
+        }
+
+        public Builder lingerTogether(boolean value) {
+            lingersTogether = value;
             return this;
         }
 
@@ -270,7 +314,8 @@ public record ProducerOptions(
                     deliveryTimeout,
                     partitioner,
                     interceptor,
-                    lingerMin);
+                    lingerMin,
+                    lingersTogether);
         }
     }
 }

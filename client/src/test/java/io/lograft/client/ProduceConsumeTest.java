@@ -169,6 +169,25 @@ class ProduceConsumeTest {
     }
 
     @Test
+    void partitionsThatLingerTogetherKeepTheirOrderAndNeedNoFlush() {
+        fake.createTopic("spread", 7);
+        Producer producer = cluster.producer(ProducerOptions.builder()
+                .lingerMin(Duration.ofMillis(2))
+                .lingerTogether(true)
+                .build());
+        List<CompletableFuture<RecordMetadata>> sent = new ArrayList<>();
+
+        for (int i = 0; i < 700; i++) {
+            sent.add(producer.send(ProducerRecord.of("spread", "value-" + i).withPartition(i % 7)));
+            producer.holdUps(); // Waits for a turn of the client loop, in which a linger could end.
+        }
+
+        for (int i = 0; i < sent.size(); i++) {
+            assertThat(sent.get(i).join().offset()).isEqualTo(i / 7);
+        }
+    }
+
+    @Test
     void lingeringRecordsMakeRoomForOneOfAnotherPartition() {
         fake.createTopic("first", 1);
         fake.createTopic("second", 1);

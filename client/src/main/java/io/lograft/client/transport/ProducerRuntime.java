@@ -13,9 +13,11 @@ import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.ProduceResult;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -52,6 +54,10 @@ public final class ProducerRuntime {
 
     private final Map<Integer, ProduceStream> streams = new HashMap<>();
     private final List<PartitionLane> lanes = new ArrayList<>();
+
+    /** The lanes that have opened a batch since the last linger ended, if they linger together. */
+    private final Set<PartitionLane> lingering = new LinkedHashSet<>();
+
     private final List<Flush> flushes = new ArrayList<>();
     /** Written by the loop, read also by the threads that make lanes. */
     private volatile Failure closedBy;
@@ -199,8 +205,21 @@ public final class ProducerRuntime {
         isWakeScheduled.set(false);
         for (PartitionLane lane = woken.poll(); lane != null; lane = woken.poll()) {
             lane.clearWoken();
+            if (settings.lingersTogether()) {
+                lingering.add(lane);
+            }
             step(lane, SenderEvent.Wake.INSTANCE);
         }
+        flushStreams();
+    }
+
+    private void onTimer(PartitionLane lane, long timeMs) {
+        if (settings.lingersTogether() && lane.sender.endsLingerAt(timeMs)) {
+            List<PartitionLane> leaving = List.copyOf(lingering);
+            lingering.clear();
+            leaving.forEach(each -> step(each, SenderEvent.OthersLeave.INSTANCE));
+        }
+        step(lane, SenderEvent.Wake.INSTANCE);
         flushStreams();
     }
 
@@ -400,6 +419,7 @@ public final class ProducerRuntime {
                     ErrorCode.UNKNOWN_TOPIC, "topic " + lane.partition().topic() + " was deleted");
             lane.close(gone);
             lanes.remove(lane);
+            lingering.remove(lane);
             return new SenderEvent.TopicGone(gone);
         }
         ClusterView.Partition now = topic.partitions().get(lane.partition().partition());
@@ -433,12 +453,7 @@ public final class ProducerRuntime {
 
             loop.execute(() -> identities.ask(lane, ask.used()));
         } else if (effect instanceof SenderEffect.WakeAt wakeAt) {
-            loop.schedule(
-                    () -> {
-                        step(lane, SenderEvent.Wake.INSTANCE);
-                        flushStreams();
-                    },
-                    Math.max(1, wakeAt.timeMs() - nowMs));
+            loop.schedule(() -> onTimer(lane, wakeAt.timeMs()), Math.max(1, wakeAt.timeMs() - nowMs));
         } else if (effect instanceof SenderEffect.Stop stop) {
             lane.stop(stop.failure());
             lane.stoppedBy = lane.stoppedBy == null ? stop.failure() : lane.stoppedBy;

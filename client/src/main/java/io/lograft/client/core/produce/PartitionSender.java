@@ -105,7 +105,7 @@ public final class PartitionSender {
             failSource(Long.MAX_VALUE, stoppedBy, effects);
         }
         expire(nowMs, effects);
-        pump(nowMs, effects);
+        pump(nowMs, event instanceof SenderEvent.OthersLeave, effects);
         arm(nowMs, effects);
     }
 
@@ -124,6 +124,11 @@ public final class PartitionSender {
         return hasWork && leader == NO_LEADER
                 ? new Failure(ErrorCode.LEADER_NOT_AVAILABLE, "partition " + partition + " has no leader")
                 : null;
+    }
+
+    /** Whether a {@link SenderEffect.WakeAt} with this time stands for the end of the waiting records' linger. */
+    public boolean endsLingerAt(long timeMs) {
+        return lingersUntilMs() == timeMs;
     }
 
     /** Whether all brokers are known to understand batches that leave sequences out. */
@@ -352,7 +357,7 @@ public final class PartitionSender {
                 "partition " + partition + " acknowledged nothing for " + config.deliveryTimeoutMs() + " ms: " + why);
     }
 
-    private void pump(long nowMs, List<SenderEffect> effects) {
+    private void pump(long nowMs, boolean areOthersLeaving, List<SenderEffect> effects) {
         boolean hasWork = !unacknowledged.isEmpty() || source.oldestMs() != BatchSource.NONE;
         if (!hasWork || leader == NO_LEADER || nowMs < blockedUntilMs) {
             return;
@@ -362,7 +367,7 @@ public final class PartitionSender {
             return;
         }
         if (config.isNamed()) {
-            sendNamed(nowMs, effects);
+            sendNamed(nowMs, areOthersLeaving, effects);
             return;
         }
         int room = inFlightMax();
@@ -372,7 +377,7 @@ public final class PartitionSender {
             }
         }
         while (unacknowledged.size() < inFlightMax()) {
-            ProducerBatch batch = source.take(lingersUntilMs() <= nowMs);
+            ProducerBatch batch = source.take(mayTakeOpen(nowMs, areOthersLeaving));
             if (batch == null) {
                 return;
             }
@@ -383,9 +388,9 @@ public final class PartitionSender {
         }
     }
 
-    private void sendNamed(long nowMs, List<SenderEffect> effects) {
+    private void sendNamed(long nowMs, boolean areOthersLeaving, List<SenderEffect> effects) {
         if (unacknowledged.isEmpty()) {
-            ProducerBatch next = source.take(lingersUntilMs() <= nowMs);
+            ProducerBatch next = source.take(mayTakeOpen(nowMs, areOthersLeaving));
             if (next == null) {
                 return;
             }
@@ -407,6 +412,11 @@ public final class PartitionSender {
 
     private int inFlightMax() {
         return config.isIdempotent() || !config.isAnswered() ? config.inFlightMax() : 1;
+    }
+
+    private boolean mayTakeOpen(long nowMs, boolean areOthersLeaving) {
+        boolean waitsOnlyTheLeast = unacknowledged.isEmpty() || config.lingerMs() <= config.lingerMinMs();
+        return lingersUntilMs() <= nowMs || (areOthersLeaving && waitsOnlyTheLeast);
     }
 
     /** When the oldest waiting records may leave in a batch that is not full; never while there are none. */

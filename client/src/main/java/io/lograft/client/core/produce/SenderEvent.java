@@ -15,6 +15,11 @@ public sealed interface SenderEvent {
         public static final BufferFull INSTANCE = new BufferFull();
     }
 
+    /** The least wait of another partition has ended, and the records that wait now may share its requests. */
+    record OthersLeave() implements SenderEvent {
+        public static final OthersLeave INSTANCE = new OthersLeave();
+    }
+
     /** The partition's leader as metadata have it; broker -1 while there is none. */
     record LeaderIs(int broker, int epoch) implements SenderEvent {}
 

@@ -156,6 +156,43 @@ class PartitionSenderTest {
     }
 
     @Test
+    void recordsLeaveWithOtherPartitionsAndTheNextOnesLingerAgain() {
+        startWithLingerMin(20);
+        add("a");
+        assertThat(sent(on(SenderEvent.OthersLeave.INSTANCE))).hasSize(1);
+
+        assertThat(sent(add("b"))).isEmpty();
+
+        assertThat(sent(on(SenderEvent.OthersLeave.INSTANCE)))
+                .extracting(batch -> sequence(batch))
+                .containsExactly(1);
+    }
+
+    @Test
+    void otherPartitionsDoNotEndALongerLingerBehindABatchInFlight() {
+        startWithLingerMin(2);
+        fill(1);
+        add("a");
+
+        assertThat(sent(on(SenderEvent.OthersLeave.INSTANCE))).isEmpty();
+    }
+
+    @Test
+    void theTimerOfRecordsThatHaveLeftEndsNoLinger() {
+        startWithLingerMin(20);
+        add("a");
+        long dueMs = nowMs + 20;
+        assertThat(sender.endsLingerAt(dueMs)).isTrue();
+
+        on(SenderEvent.OthersLeave.INSTANCE);
+        assertThat(sender.endsLingerAt(dueMs)).isFalse();
+        nowMs += 1;
+        add("b");
+
+        assertThat(sender.endsLingerAt(dueMs)).isFalse();
+    }
+
+    @Test
     void anAnswerShortensTheWaitToTheLeast() {
         startWithLingerMin(2);
         ProducerBatch first = fill(1).get(0);
