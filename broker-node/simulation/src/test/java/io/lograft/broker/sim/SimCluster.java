@@ -11,7 +11,9 @@ import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.broker.sim.world.TracedLog;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
@@ -610,8 +612,10 @@ public final class SimCluster {
         if (!changesSettings) {
             return wantedMode;
         }
+        // A sealed topic keeps the setting that it was deleted with.
         boolean isCommit = wantedMode == FlushMode.COMMIT
-                && partitions.stream()
+                && sealedTopics().allMatch(topic -> topic.flushMode() == FlushMode.COMMIT)
+                && Stream.concat(partitions.stream(), partitionsOf(sealedTopics()))
                         .allMatch(partition -> machines.stream()
                                 .allMatch(machine -> machine.hasFlushMode(partition, FlushMode.COMMIT)));
         return isCommit ? FlushMode.COMMIT : FlushMode.OS;
@@ -702,16 +706,28 @@ public final class SimCluster {
     /** All partitions; none while the users' topic is being made anew. */
     public List<PartitionId> partitions() {
         if (tenant.isPresent()) {
-            return quorum.image().hostedTopics().stream()
-                    .flatMap(topic -> topic.partitions().stream()
-                            .map(partition -> new PartitionId(topic.id(), partition.partition())))
-                    .sorted()
-                    .toList();
+            return hostedPartitions();
         }
         return partitions.isEmpty()
                 ? List.of()
                 : Stream.concat(partitions.stream(), internalPartitions().stream())
                         .toList();
+    }
+
+    /** All that have replicas, which includes those of a deleted topic that is still uploading. */
+    List<PartitionId> hostedPartitions() {
+        return partitionsOf(quorum.image().hostedTopics().stream()).sorted().toList();
+    }
+
+    private Stream<TopicImage> sealedTopics() {
+        ClusterImage image = quorum.image();
+        return image.hostedTopics().stream()
+                .filter(topic -> image.topic(topic.id()).isEmpty());
+    }
+
+    private static Stream<PartitionId> partitionsOf(Stream<TopicImage> topics) {
+        return topics.flatMap(topic ->
+                topic.partitions().stream().map(partition -> new PartitionId(topic.id(), partition.partition())));
     }
 
     /** Those of the users' topic that is there now. */

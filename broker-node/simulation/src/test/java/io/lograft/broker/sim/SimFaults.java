@@ -369,7 +369,7 @@ final class SimFaults {
         if (otherLoss || cluster.minimum() < 2 || cluster.partitions().isEmpty()) {
             return false;
         }
-        for (PartitionId partition : cluster.partitions()) {
+        for (PartitionId partition : cluster.hostedPartitions()) {
             PartitionImage image = cluster.partitionImage(partition).orElseThrow();
             List<BrokerId> holders = new ArrayList<>(image.isr());
             holders.addAll(image.eligible());
