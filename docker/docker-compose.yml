@@ -6,6 +6,7 @@
 # listener for each side, and tell a client the addresses of the side that it came by.
 #
 # The schema registry is at http://localhost:7404, :7414 and :7424 on the host, and at http://broker-1:8081 and so on inside.
+# Records over plain HTTP are at http://localhost:7405, :7415 and :7425, and at http://broker-1:8082 and so on inside.
 #
 #   docker compose -f docker/docker-compose.yml up --wait
 #   bin/lograft cluster health
@@ -41,7 +42,7 @@ x-broker: &broker
 
 x-environment: &environment
   LOGRAFT_METADATA_VOTERS: 1@broker-1:7401,2@broker-2:7401,3@broker-3:7401
-  LOGRAFT_LISTENERS: grpc://:7400,raft://:7401,http://:7402,kafka://:9092,kafka://:19092,registry://:8081
+  LOGRAFT_LISTENERS: grpc://:7400,raft://:7401,http://:7402,kafka://:9092,kafka://:19092,registry://:8081,rest://:8082
   LOGRAFT_CONSOLE_REMOTE_CHANGES_ENABLE: ${CONSOLE_CHANGES:-}
   # For the entrypoint, with CONSOLE_PORT: where the host has the ports.
   PUBLISHED_AT: ${PUBLISH_ADDRESS:-127.0.0.1}
@@ -71,6 +72,7 @@ services:
       - "${BROKER_1_HTTP_PORT:-${PUBLISH_ADDRESS:-127.0.0.1}:7402}:7402"
       - "${PUBLISH_ADDRESS:-127.0.0.1}:${BROKER_1_KAFKA_PORT:-9092}:19092"
       - "${PUBLISH_ADDRESS:-127.0.0.1}:${BROKER_1_REGISTRY_PORT:-7404}:8081"
+      - "${PUBLISH_ADDRESS:-127.0.0.1}:${BROKER_1_REST_PORT:-7405}:8082"
     volumes: ["broker-1:/var/lib/lograft", "keys:/keys:ro"]
   broker-2:
     <<: *broker
@@ -86,6 +88,7 @@ services:
       - "${BROKER_2_HTTP_PORT:-${PUBLISH_ADDRESS:-127.0.0.1}:7412}:7402"
       - "${PUBLISH_ADDRESS:-127.0.0.1}:${BROKER_2_KAFKA_PORT:-9093}:19092"
       - "${PUBLISH_ADDRESS:-127.0.0.1}:${BROKER_2_REGISTRY_PORT:-7414}:8081"
+      - "${PUBLISH_ADDRESS:-127.0.0.1}:${BROKER_2_REST_PORT:-7415}:8082"
     volumes: ["broker-2:/var/lib/lograft", "keys:/keys:ro"]
   broker-3:
     <<: *broker
@@ -101,6 +104,7 @@ services:
       - "${BROKER_3_HTTP_PORT:-${PUBLISH_ADDRESS:-127.0.0.1}:7422}:7402"
       - "${PUBLISH_ADDRESS:-127.0.0.1}:${BROKER_3_KAFKA_PORT:-9094}:19092"
       - "${PUBLISH_ADDRESS:-127.0.0.1}:${BROKER_3_REGISTRY_PORT:-7424}:8081"
+      - "${PUBLISH_ADDRESS:-127.0.0.1}:${BROKER_3_REST_PORT:-7425}:8082"
     volumes: ["broker-3:/var/lib/lograft", "keys:/keys:ro"]
 
   # Makes the authority once, and gives each broker its own files alone.

@@ -52,6 +52,7 @@ install_programs() {
     (cd target/prometheus && apt-get download -q "${packages[@]}" > /dev/null && for deb in *.deb; do dpkg-deb -x "$deb" .; done)
   fi
   if wants_kdc; then unpack_kdc; fi
+  if wants clients; then unpack_shipper; fi
   need_node
 }
 
@@ -62,6 +63,18 @@ unpack_kdc() {
   mkdir -p target/kerberos
   if [[ $(id -u) == 0 ]]; then apt-get update -q > /dev/null; fi
   (cd target/kerberos && apt-get download -q krb5-kdc krb5-admin-server > /dev/null && for deb in *.deb; do dpkg-deb -x "$deb" .; done)
+}
+
+# syslog-ng, with the libraries that this machine lacks. Unpacked and not installed, as it would replace the system's logger.
+unpack_shipper() {
+  local libraries packages=(syslog-ng-core syslog-ng-mod-http)
+  if [[ -x target/syslog-ng/usr/sbin/syslog-ng ]] || ! type -P apt-get > /dev/null; then return 0; fi
+  if [[ $(id -u) == 0 ]]; then apt-get update -q > /dev/null; fi
+  apt-cache show syslog-ng-mod-http &> /dev/null || return 0
+  read -ra libraries <<< "$(apt-get install --simulate --no-install-recommends "${packages[@]}" | awk '/^Inst lib/ { print $2 }' | paste -sd ' ')"
+  mkdir -p target/syslog-ng
+  (cd target/syslog-ng && apt-get download -q "${packages[@]}" ${libraries[@]+"${libraries[@]}"} > /dev/null &&
+    for deb in *.deb; do dpkg-deb -x "$deb" .; done)
 }
 
 wants_kdc() { wants security || wants packaging; }

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>lograft-broker-protocols</artifactId>
   <name>Lograft broker: protocols</name>
-  <description>What clients speak: gRPC, Kafka's protocol and the simple API.</description>
+  <description>What clients speak: gRPC, Kafka's protocol, the simple API and plain HTTP.</description>
 
   <dependencies>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-controller</artifactId></dependency>
@@ -17,6 +17,8 @@
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-mirrors</artifactId></dependency>
     <!-- The messages of Kafka's protocol. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
+    <!-- The bodies of the rest:// listener. Its parser tells where a value stands, so records are not copied. -->
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
   </dependencies>
 
   <profiles>

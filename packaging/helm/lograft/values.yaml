@@ -89,6 +89,15 @@ ports:
   # The schema registry.
   registry: 8081
 
+# Records and queues over plain HTTP, for curl and log shippers.
+rest:
+  enabled: false
+  port: 8082
+  # With external.enabled: serve it outside Kubernetes too.
+  external: false
+  # With that and NodePort: its port, such as 31398. Default: Kubernetes chooses one.
+  nodePort: 0
+
 # For clients outside Kubernetes: one service to bootstrap, and one for each broker.
 external:
   enabled: false

@@ -69,7 +69,8 @@ remote.storage.credentials={{ if .secret }}file:/etc/lograft/remote-storage{{ el
 {{- fail (printf "the chart sets %s itself, so remove it from settings; %s" $key .) -}}
 {{- end -}}
 {{- end -}}
-{{- if ne (len .Values.ports) (values .Values.ports | toStrings | uniq | len) -}}
+{{- $numbers := concat (values .Values.ports) (ternary (list .Values.rest.port) (list) .Values.rest.enabled) | toStrings -}}
+{{- if ne (len $numbers) (uniq $numbers | len) -}}
 {{- fail "each of the ports needs a number of its own" -}}
 {{- end -}}
 {{- with .Values.external -}}

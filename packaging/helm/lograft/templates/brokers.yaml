@@ -85,6 +85,7 @@ spec:
             - name: LOGRAFT_LISTENERS
               value: grpc://:{{ $ports.grpc }},raft://:{{ $ports.raft }},http://:{{ $ports.http }},kafka://:{{ $ports.kafka }}
                 {{- if .Values.external.enabled }},kafka://:{{ $ports.externalKafka }}{{ end }},registry://:{{ $ports.registry }}
+                {{- if .Values.rest.enabled }},rest://:{{ .Values.rest.port }}{{ end }}
             - {name: LOGRAFT_LOG_DIRS, value: /var/lib/lograft/log}
             - {name: LOGRAFT_METADATA_DIR, value: /var/lib/lograft/metadata}
             # A restarted broker has a new address. The JDK and gRPC would each remember the old one for 30 seconds.
@@ -109,6 +110,9 @@ spec:
             - {name: http, containerPort: {{ $ports.http }}}
             - {name: kafka, containerPort: {{ $ports.kafka }}}
             - {name: registry, containerPort: {{ $ports.registry }}}
+            {{- if .Values.rest.enabled }}
+            - {name: rest, containerPort: {{ .Values.rest.port }}}
+            {{- end }}
             {{- if .Values.external.enabled }}
             - {name: kafka-external, containerPort: {{ $ports.externalKafka }}}
             {{- end }}

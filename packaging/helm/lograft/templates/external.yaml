@@ -45,6 +45,13 @@ spec:
       nodePort: {{ $external.registryNodePort }}
       {{- end }}
     {{- end }}
+    {{- if and .Values.rest.enabled .Values.rest.external }}
+    - name: rest
+      port: {{ .Values.rest.port }}
+      {{- if and $hasNodePorts .Values.rest.nodePort }}
+      nodePort: {{ .Values.rest.nodePort }}
+      {{- end }}
+    {{- end }}
 {{- range until (int .Values.brokers) }}
 ---
 {{ include "lograft.externalService" (list $ (printf "-external-%d" .) (include "lograft.externalHost" (list $ .))) }}

@@ -13,6 +13,9 @@ spec:
     - {name: http, port: {{ $ports.http }}}
     - {name: kafka, port: {{ $ports.kafka }}}
     - {name: registry, port: {{ $ports.registry }}}
+    {{- if .Values.rest.enabled }}
+    - {name: rest, port: {{ .Values.rest.port }}}
+    {{- end }}
 ---
 # Gives each pod its name. Brokers must find each other before they can be ready.
 apiVersion: v1
@@ -31,3 +34,6 @@ spec:
     - {name: http, port: {{ $ports.http }}}
     - {name: kafka, port: {{ $ports.kafka }}}
     - {name: registry, port: {{ $ports.registry }}}
+    {{- if .Values.rest.enabled }}
+    - {name: rest, port: {{ .Values.rest.port }}}
+    {{- end }}

@@ -28,6 +28,7 @@ import picocli.CommandLine.Parameters;
             TopicCommand.Create.class,
             TopicCommand.ListTopics.class,
             DescribeTopicCommand.class,
+            TopicCommand.Violations.class,
             TopicCommand.Alter.class,
             TopicCommand.AddPartitions.class,
             TopicCommand.Delete.class,
@@ -123,6 +124,27 @@ final class TopicCommand extends NounCommand {
             Table table = new Table("NAME", "PARTITIONS", "REPLICAS");
             topics.forEach(topic -> table.row(topic.name(), topic.partitionCount(), topic.replicationFactor()));
             return Result.of(topics.stream().map(TopicJson.Listed::of).toList(), table);
+        }
+    }
+
+    /** {@code topic violations}. */
+    @Command(
+            name = "violations",
+            description = "List the topics that break a topic.policy.* setting. They keep working.",
+            footer = {"", "Example:", "  lograft topic violations"})
+    static final class Violations extends ClusterVerb {
+        private record Broken(String topic, String rule, String allowed, String found) {}
+
+        @Override
+        protected Result run(CliContext context, Lograft cluster) {
+            List<Broken> all = cluster.admin().operations().policyViolations().stream()
+                    .map(one -> new Broken(one.topic(), one.rule(), one.allowed(), one.found()))
+                    .toList();
+            Table table = new Table("TOPIC", "RULE", "ALLOWED", "FOUND");
+            all.forEach(one -> table.row(one.topic(), one.rule(), one.allowed(), one.found()));
+            return all.isEmpty()
+                    ? Result.of(all, out -> out.println("no topic breaks a policy"))
+                    : Result.of(all, table);
         }
     }
 

@@ -82,6 +82,7 @@ class EveryCommandTest {
                 new Row(Cluster.TOPICS, "topic describe größe", "topic größe, id "),
                 new Row(Cluster.TOPICS, "topic alter größe -c retention.ms=7d", "changed topic größe\n"),
                 new Row(Cluster.TOPICS, "topic add-partitions größe --to 3", "topic größe has 3 partitions\n"),
+                new Row(Cluster.TOPICS, "topic violations", "größe  topic.policy.replicas.min "),
                 new Row(Cluster.TOPICS, "topic delete größe", "deleted topic größe\n"),
                 new Row(
                         Cluster.TOPICS,

@@ -11,6 +11,7 @@ import io.lograft.proto.v1.HistoryServiceGrpc;
 import io.lograft.proto.v1.LeaderLoad;
 import io.lograft.proto.v1.ListEventsRequest;
 import io.lograft.proto.v1.ListLagsRequest;
+import io.lograft.proto.v1.ListPolicyViolationsRequest;
 import io.lograft.proto.v1.ListProblemsRequest;
 import io.lograft.proto.v1.OperationsServiceGrpc;
 import io.lograft.proto.v1.SaveMetadataRequest;
@@ -99,6 +100,15 @@ public final class Operations {
      * @param source "topic", "this broker", "all brokers", a file's path, "the environment", "--set" or "default"
      */
     public record Setting(String name, String value, String source) {}
+
+    /**
+     * A rule of the topic policy that an existing topic breaks.
+     *
+     * @param rule the key of the policy's setting, such as {@code topic.policy.partitions.max}
+     * @param allowed the part of that setting's value that is broken
+     * @param found what the topic has, for people, such as "12 partitions"
+     */
+    public record PolicyViolation(String topic, String rule, String allowed, String found) {}
 
     private final AdminCalls calls;
 
@@ -248,5 +258,17 @@ public final class Operations {
         return calls.ask(OperationsServiceGrpc.getSaveMetadataMethod(), SaveMetadataRequest.getDefaultInstance())
                 .getBackup()
                 .toByteArray();
+    }
+
+    /** The rules that existing topics break, ordered by topic. It leaves out topics whose settings you may not describe. */
+    public List<PolicyViolation> policyViolations() {
+        return calls
+                .ask(
+                        OperationsServiceGrpc.getListPolicyViolationsMethod(),
+                        ListPolicyViolationsRequest.getDefaultInstance())
+                .getViolationsList()
+                .stream()
+                .map(one -> new PolicyViolation(one.getTopic(), one.getRule(), one.getAllowed(), one.getFound()))
+                .toList();
     }
 }

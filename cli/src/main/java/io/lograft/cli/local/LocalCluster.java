@@ -28,6 +28,7 @@ import java.util.Properties;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -181,11 +182,19 @@ public final class LocalCluster {
 
     /** The URLs of the brokers' schema registry, for {@code schema.registry.url}; empty for none. */
     public Optional<String> registryUrls() throws IOException {
+        return urls("registry://", layout::registryAddress);
+    }
+
+    /** The URLs at which the brokers serve records over plain HTTP; empty for none. */
+    public Optional<String> restUrls() throws IOException {
+        return urls("rest://", layout::restAddress);
+    }
+
+    private Optional<String> urls(String scheme, IntFunction<Optional<String>> addresses) throws IOException {
         List<String> urls = new ArrayList<>();
         for (int id : layout.brokerIds()) {
-            Optional<String> address = layout.registryAddress(id);
-            if (address.isPresent()
-                    && AddedSettings.read(layout.configFile(id)).contains("registry://" + address.get())) {
+            Optional<String> address = addresses.apply(id);
+            if (address.isPresent() && AddedSettings.read(layout.configFile(id)).contains(scheme + address.get())) {
                 urls.add((layout.security().exists() ? "https://" : "http://") + address.get());
             }
         }
@@ -389,6 +398,9 @@ public final class LocalCluster {
         if (layout.ports().registry(brokerId, layout.brokerCount()).stream()
                 .anyMatch(port -> !ReadyProbe.isTaken(port))) {
             extras.add(LocalLayout.Extra.REGISTRY);
+        }
+        if (layout.ports().rest(brokerId, layout.brokerCount()).stream().anyMatch(port -> !ReadyProbe.isTaken(port))) {
+            extras.add(LocalLayout.Extra.REST);
         }
         Path file = layout.configFile(brokerId);
         Files.writeString(file, layout.configText(brokerId, extras, AddedSettings.read(file)));

@@ -41,6 +41,7 @@ public final class LocalCommand implements Callable<Integer> {
             String bootstrap,
             Optional<String> kafkaBootstrap,
             Optional<String> schemaRegistryUrl,
+            Optional<String> restUrl,
             Optional<String> security) {}
 
     private record Stopped(List<Integer> stopped) {}
@@ -133,6 +134,7 @@ public final class LocalCommand implements Callable<Integer> {
         double seconds = (System.nanoTime() - start) / 1e9;
         Optional<String> kafka = cluster.kafkaBootstrap();
         Optional<String> registry = cluster.registryUrls();
+        Optional<String> rest = cluster.restUrls();
         CliContext context = CliContext.of(spec);
         context.print(Result.of(
                 new Started(
@@ -142,6 +144,7 @@ public final class LocalCommand implements Callable<Integer> {
                         cluster.bootstrap(),
                         kafka,
                         registry,
+                        rest,
                         cluster.security().map(Path::toString)),
                 out -> {
                     out.println(
@@ -158,6 +161,7 @@ public final class LocalCommand implements Callable<Integer> {
                     out.println("Address: " + cluster.bootstrap());
                     kafka.ifPresent(address -> out.println("For Kafka clients: bootstrap.servers=" + address));
                     registry.ifPresent(urls -> out.println("For serializers: schema.registry.url=" + urls));
+                    rest.ifPresent(urls -> out.println("For curl and log shippers: " + urls));
                     if (!context.choice().isUsual(cluster.address(1))) {
                         out.println("For the next commands: export LOGRAFT_BOOTSTRAP=" + cluster.address(1));
                     }

@@ -115,10 +115,17 @@ record LocalLayout(Path directory, PortLayout ports, int brokerCount) {
         return port.isPresent() ? Optional.of(HOST + ":" + port.getAsInt()) : Optional.empty();
     }
 
+    /** Where clients write and read records over plain HTTP; empty where they do not. */
+    Optional<String> restAddress(int brokerId) {
+        OptionalInt port = ports.rest(brokerId, brokerCount);
+        return port.isPresent() ? Optional.of(HOST + ":" + port.getAsInt()) : Optional.empty();
+    }
+
     /** The listeners that a broker can do without. */
     enum Extra {
         KAFKA,
-        REGISTRY
+        REGISTRY,
+        REST
     }
 
     /** Configuration of one broker; the keys are those of {@code config/broker.properties}. */
@@ -136,6 +143,10 @@ record LocalLayout(Path directory, PortLayout ports, int brokerCount) {
                         + registryAddress(brokerId)
                                 .filter(address -> extras.contains(Extra.REGISTRY))
                                 .map(address -> ",registry://" + address)
+                                .orElse("")
+                        + restAddress(brokerId)
+                                .filter(address -> extras.contains(Extra.REST))
+                                .map(address -> ",rest://" + address)
                                 .orElse(""));
         config.put("metadata.voters", voters());
         config.put("metadata.dir", home(brokerId).resolve("metadata").toString());

@@ -5,7 +5,7 @@ import java.util.stream.IntStream;
 
 /**
  * The ports of a cluster on one machine: broker i takes {@code base + 10 (i - 1)} for gRPC and the two after it for
- * Raft and HTTP, and the fourth after it for the schema registry.
+ * Raft and HTTP, the fourth after it for the schema registry, and the fifth for records over plain HTTP.
  *
  * @param base the gRPC port of broker 1
  * @param kafkaBase the port of broker 1 for Kafka's protocol, the others take those after it; 0 for none, {@link
@@ -43,7 +43,15 @@ record PortLayout(int base, int kafkaBase) {
 
     /** Empty if there is no such port, or if it is among those that were chosen for Kafka's protocol. */
     OptionalInt registry(int brokerId, int brokerCount) {
-        int port = grpc(brokerId) + 4;
+        return unlessKafkas(grpc(brokerId) + 4, brokerCount);
+    }
+
+    /** The same for the rest:// listener. */
+    OptionalInt rest(int brokerId, int brokerCount) {
+        return unlessKafkas(grpc(brokerId) + 5, brokerCount);
+    }
+
+    private OptionalInt unlessKafkas(int port, int brokerCount) {
         boolean isKafkas =
                 IntStream.rangeClosed(1, brokerCount).anyMatch(id -> kafka(id).orElse(0) == port);
         return isKafkas || port > PORT_MAX ? OptionalInt.empty() : OptionalInt.of(port);

@@ -82,7 +82,7 @@ class LocalLayoutTest {
                 .containsEntry(
                         "listeners",
                         "grpc://127.0.0.1:7410,raft://127.0.0.1:7411,http://127.0.0.1:7412,kafka://127.0.0.1:9093"
-                                + ",registry://127.0.0.1:7414")
+                                + ",registry://127.0.0.1:7414,rest://127.0.0.1:7415")
                 .containsEntry("metadata.voters", "1@127.0.0.1:7401,2@127.0.0.1:7411,3@127.0.0.1:7421")
                 .containsEntry("metadata.dir", "/data/local/broker-2/metadata")
                 .containsEntry("log.dirs", "/data/local/broker-2/log")
@@ -102,6 +102,13 @@ class LocalLayoutTest {
     void theRegistryLeavesItsPortToKafkasProtocol() {
         assertThat(new PortLayout(7500, PortLayout.USUAL).registry(2, 3)).hasValue(7514);
         assertThat(new PortLayout(7500, 7503).registry(1, 3)).isEmpty();
+    }
+
+    @Test
+    void plainHttpIsFivePortsUpUnlessKafkasProtocolIsThere() {
+        assertThat(new PortLayout(7500, PortLayout.USUAL).rest(1, 3)).hasValue(7505);
+        assertThat(new PortLayout(7500, 7503).rest(1, 3)).isEmpty();
+        assertThat(layout(3).config(1, Set.of()).get("listeners")).doesNotContain("rest");
     }
 
     @Test

@@ -8,6 +8,8 @@ import io.lograft.proto.v1.DescribeSettingsRequest;
 import io.lograft.proto.v1.DescribeSettingsResponse;
 import io.lograft.proto.v1.ListEventsRequest;
 import io.lograft.proto.v1.ListEventsResponse;
+import io.lograft.proto.v1.ListPolicyViolationsRequest;
+import io.lograft.proto.v1.ListPolicyViolationsResponse;
 import io.lograft.proto.v1.OperationsServiceGrpc;
 import io.lograft.proto.v1.RecordedEvent;
 import io.lograft.proto.v1.SaveMetadataRequest;
@@ -62,6 +64,19 @@ final class FakeOperationsService extends OperationsServiceGrpc.OperationsServic
 
     private static <R> void answer(StreamObserver<R> client, R response) {
         client.onNext(response);
+        client.onCompleted();
+    }
+
+    @Override
+    public void listPolicyViolations(
+            ListPolicyViolationsRequest request, StreamObserver<ListPolicyViolationsResponse> client) {
+        ListPolicyViolationsResponse.Builder response = ListPolicyViolationsResponse.newBuilder();
+        response.addViolationsBuilder()
+                .setTopic("größe")
+                .setRule("topic.policy.replicas.min")
+                .setAllowed("3")
+                .setFound("1 replica");
+        client.onNext(response.build());
         client.onCompleted();
     }
 }

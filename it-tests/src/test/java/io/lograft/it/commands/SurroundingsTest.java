@@ -144,7 +144,7 @@ class SurroundingsTest {
 
     @Test
     void aTakenRaftPortIsOneLineAndHalfAnHttpRequestIsDropped() throws Exception {
-        Shell.Result second = run("L broker start --set listeners=grpc://127.0.0.1:$((port + 5)),"
+        Shell.Result second = run("L broker start --set listeners=grpc://127.0.0.1:$((port + 6)),"
                 + "raft://127.0.0.1:$((port + 1)),http://127.0.0.1:$((port + 7))");
         assertThat(second.status()).isEqualTo(1);
         assertThat(second.err())
@@ -182,7 +182,7 @@ class SurroundingsTest {
         Logger log = (Logger) LoggerFactory.getLogger(Consumer.class);
         log.addAppender(collector);
         try (Lograft here = Lograft.connect("127.0.0.1:" + port);
-                Lograft nowhere = Lograft.connect("127.0.0.1:" + (port + 5))) {
+                Lograft nowhere = Lograft.connect("127.0.0.1:" + (port + 6))) {
             List<Consumer> consumers = List.of(
                     here.consumer("g").subscribe("typo"), nowhere.consumer("g").subscribe("t"));
             Eventually.holds(TIMEOUT, () -> "both have warned: " + warnings, () -> {

@@ -50,6 +50,7 @@ class HelmValuesTest {
             {settings: {log.retention.ms: 9223372036854775807}}        | log.retention.ms, so put it in quotes
             {image: {repository: "a/b:1", tag: "2"}}                   | has a tag or a digest already
             {ports: {http: 7400}}                                      | a number of its own
+            {rest: {enabled: true, port: 8081}}                        | a number of its own
             {external: {enabled: true}}                                | needs external.bootstrapHost
             {external: {enabled: true, bootstrapHost: a, brokerHost: b}} | must contain {id}
             {remoteStorage: {url: history}}                            | url
@@ -85,6 +86,19 @@ class HelmValuesTest {
     @ValueSource(strings = {"registry.test:5000/lograft:1.0", "registry.test/lograft@sha256:0a1b"})
     void theRepositoryMayHaveATagOrADigest(String image) throws Exception {
         assertThat(render("image: {repository: '" + image + "'}").orFail()).contains("image: \"" + image + "\"\n");
+    }
+
+    @Test
+    void plainHttpIsServedOnlyWhereItIsAskedFor() throws Exception {
+        String outside = "external: {enabled: true, type: NodePort, bootstrapHost: a, brokerHost: b}";
+
+        assertThat(render("{" + outside + "}").orFail()).doesNotContain("rest://", "name: rest");
+        assertThat(render("{rest: {enabled: true}, " + outside + "}").orFail())
+                .contains(",registry://:8081,rest://:8082\n", "{name: rest, port: 8082}")
+                .doesNotContain("- name: rest");
+        assertThat(render("{rest: {enabled: true, external: true, nodePort: 31398}, " + outside + "}")
+                        .orFail())
+                .contains("- name: rest\n      port: 8082\n      nodePort: 31398\n");
     }
 
     @Test

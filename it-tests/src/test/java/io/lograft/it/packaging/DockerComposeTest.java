@@ -97,6 +97,7 @@ class DockerComposeTest {
             cluster.withEnv("BROKER_" + broker + "_HTTP_PORT", Integer.toString(port + 10 * (broker - 1) + 2));
             cluster.withEnv("BROKER_" + broker + "_KAFKA_PORT", Integer.toString(port + 10 * (broker - 1) + 3));
             cluster.withEnv("BROKER_" + broker + "_REGISTRY_PORT", Integer.toString(port + 10 * (broker - 1) + 6));
+            cluster.withEnv("BROKER_" + broker + "_REST_PORT", Integer.toString(port + 10 * (broker - 1) + 5));
             cluster.waitingFor(name, new UntilHealthy());
         }
         // An address may stand before the port.

@@ -32,7 +32,8 @@ class SecureComposeTest {
             shell = shell.with("BROKER_" + broker + "_PORT", "" + own)
                     .with("BROKER_" + broker + "_HTTP_PORT", "" + (own + 2))
                     .with("BROKER_" + broker + "_KAFKA_PORT", "" + (own + 3))
-                    .with("BROKER_" + broker + "_REGISTRY_PORT", "" + (own + 4));
+                    .with("BROKER_" + broker + "_REGISTRY_PORT", "" + (own + 4))
+                    .with("BROKER_" + broker + "_REST_PORT", "" + (own + 5));
         }
         try {
             compose("--profile secure up --wait --force-recreate");

@@ -45,7 +45,7 @@ abstract class RpcMatrix {
     private static final List<Matrix.Row> ROWS = Matrix.Row.of("""
             Check | anybody
             ServerReflectionInfo | | list_services: ""
-            Watch AllocateProducerId DescribeCluster ListTransactions DescribeHistory ListLags
+            Watch AllocateProducerId DescribeCluster ListTransactions DescribeHistory ListLags ListPolicyViolations
             Produce | write matrix | batches { topic_id: ID }
             AppendAtOffset | write matrix, alter matrix | topic_id: ID
             Fetch | read matrix | assign { topic_id: ID offset: -1 } credit_bytes: 100

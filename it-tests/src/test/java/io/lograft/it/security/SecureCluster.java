@@ -65,7 +65,7 @@ final class SecureCluster implements AutoCloseable {
     /** With one broker or two. */
     SecureCluster(Path root, int count) throws IOException, JOSEException {
         this.root = root;
-        brokers = new ClusterProcesses(count).withKafka().withRegistry();
+        brokers = new ClusterProcesses(count).withKafka().withRegistry().withRest();
         files = new SecurityDirectory(root.resolve("security"));
         operator = new Operator(brokers, files.root().toString());
     }

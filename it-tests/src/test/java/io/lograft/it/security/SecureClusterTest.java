@@ -60,6 +60,9 @@ class SecureClusterTest {
     class Schemas extends SchemaCases {}
 
     @Nested
+    class PlainHttp extends RestCases {}
+
+    @Nested
     class NamedProducers extends ProducerNameCases {}
 
     @Nested

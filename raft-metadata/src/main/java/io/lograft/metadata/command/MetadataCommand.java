@@ -3,6 +3,7 @@ package io.lograft.metadata.command;
 import io.lograft.access.AccessEntry;
 import io.lograft.metadata.setting.BalanceSettingTable;
 import io.lograft.metadata.setting.HealthSettingTable;
+import io.lograft.metadata.setting.PolicySettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -289,7 +290,7 @@ public sealed interface MetadataCommand {
 
         @Override
         public int neededVersion() {
-            if (set.keySet().stream().anyMatch(HealthSettingTable::has)) {
+            if (set.keySet().stream().anyMatch(key -> HealthSettingTable.has(key) || PolicySettingTable.has(key))) {
                 return MetadataVersion.BROKER_HEALTH;
             }
             if (set.keySet().stream().anyMatch(BalanceSettingTable::has)) {

@@ -9,6 +9,7 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.BalanceSettingTable;
 import io.lograft.metadata.setting.HealthSettingTable;
+import io.lograft.metadata.setting.PolicySettingTable;
 import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.metadata.setting.ReplicationSettingTable;
 import io.lograft.metadata.setting.Setting;
@@ -128,7 +129,7 @@ public final class RuntimeSettings {
         if (setting == null) {
             return Optional.of(CommandReply.refused(ErrorCode.INVALID_CONFIG, unknown(kind, key)));
         }
-        if ((HealthSettingTable.has(key) || QueueSettingTable.needsBrokerHealth(key))
+        if ((HealthSettingTable.has(key) || PolicySettingTable.has(key) || QueueSettingTable.needsBrokerHealth(key))
                 && version < MetadataVersion.BROKER_HEALTH) {
             return Optional.of(TopicRules.tooNew("this change of " + key, MetadataVersion.BROKER_HEALTH, version));
         }

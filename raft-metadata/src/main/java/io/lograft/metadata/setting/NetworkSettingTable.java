@@ -38,13 +38,14 @@ public final class NetworkSettingTable {
                     "listeners",
                     list(
                             "grpc://HOST:PORT,raft://HOST:PORT,http://HOST:PORT, each once, kafka://HOST:PORT as often as needed,"
-                                    + " and registry://HOST:PORT at most once; an empty HOST means all interfaces"))
+                                    + " and registry://HOST:PORT and rest://HOST:PORT at most once; an empty HOST means all interfaces"))
             .byDefault("grpc://localhost:7400,raft://localhost:7401,http://localhost:7402,kafka://localhost:9092"
                     + ",registry://localhost:8081")
             .described("Where the broker listens. gRPC serves clients, other brokers and administration. Raft connects"
                     + " the voters of the metadata quorum. HTTP serves the console, /metrics, /healthz and /readyz."
                     + " Kafka clients connect to a kafka:// listener. The registry:// listener serves the REST API of"
-                    + " the schema registry. A listener that other machines can reach needs"
+                    + " the schema registry. A rest:// listener serves records and queues over plain HTTP."
+                    + " A listener that other machines can reach needs"
                     + " security.dir, or security.mode=open.");
 
     public static final Setting<String> ADVERTISED_ADDRESS = ROWS.broker("advertised.address", text("HOST:PORT"))

@@ -66,7 +66,7 @@ public final class OperationsSettingTable {
     public static final Setting<String> CONSOLE_HOSTS = ROWS.broker(
                     "console.allowed.hosts", list("host names without ports, several with commas, or *"))
             .described("Further names under which browsers may open the console without TLS. Other public names are"
-                    + " refused, which stops DNS rebinding.");
+                    + " refused, which stops DNS rebinding. The same holds for reads at the rest:// listener.");
 
     public static final Setting<Boolean> CONSOLE_TAKES_REMOTE_CHANGES = ROWS.broker(
                     "console.remote.changes.enable", flag())

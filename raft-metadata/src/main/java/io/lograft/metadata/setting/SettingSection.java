@@ -5,6 +5,7 @@ public enum SettingSection {
     NETWORK("Identity and network"),
     QUORUM("Metadata quorum"),
     TOPICS("Topics"),
+    POLICIES("Topic policies"),
     STORAGE("Logs on disk"),
     RETENTION("Retention and compaction"),
     REMOTE("Remote storage"),

@@ -59,6 +59,7 @@ public final class SettingTable {
             case NETWORK -> NetworkSettingTable.ROWS;
             case QUORUM -> QuorumSettingTable.ROWS;
             case TOPICS -> TopicSettingTable.ROWS;
+            case POLICIES -> PolicySettingTable.ROWS;
             case STORAGE -> StorageSettingTable.ROWS;
             case RETENTION -> RetentionSettingTable.ROWS;
             case REMOTE -> RemoteSettingTable.ROWS;

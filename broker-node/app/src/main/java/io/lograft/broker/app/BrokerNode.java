@@ -12,6 +12,7 @@ import io.lograft.broker.app.disk.LocalDisk;
 import io.lograft.broker.app.listeners.BudgetMeters;
 import io.lograft.broker.app.listeners.Endpoints;
 import io.lograft.broker.app.listeners.KafkaEndpoints;
+import io.lograft.broker.app.listeners.RestEndpoint;
 import io.lograft.broker.app.listeners.VoterPorts;
 import io.lograft.broker.app.member.BrokerReadiness;
 import io.lograft.broker.app.member.ClusterMember;
@@ -114,6 +115,7 @@ public final class BrokerNode implements AutoCloseable {
     private final NodeServices.Parts serviceParts;
     private final SharedServices sharedServices;
     private final KafkaEndpoints kafka;
+    private final RestEndpoint rest;
     private final NodeInsight insight;
     private final NodeMirrors mirrors;
     private final NodeRegistry schemas;
@@ -139,6 +141,7 @@ public final class BrokerNode implements AutoCloseable {
                     node.console::addTo);
             node.security.start(node.metrics);
             node.schemas.start(node.metadataLoop, node.metrics);
+            node.rest.open(node.endpoints.localCalls());
             SettingsAnnouncer announcer = new SettingsAnnouncer(node.config, node.serviceParts.session());
             node.insight.start(node.metadataLoop, announcer);
             node.balance.start(node.metrics);
@@ -292,6 +295,7 @@ public final class BrokerNode implements AutoCloseable {
                 readiness,
                 fatal);
         kafka = new KafkaEndpoints(config, session, endpoints);
+        rest = new RestEndpoint(config, security, fatal);
     }
 
     /** What an unfenced broker still waits for; empty for nothing. */
@@ -468,6 +472,7 @@ public final class BrokerNode implements AutoCloseable {
         session.close();
         compactors.forEach(Compactor::close);
         kafka.close();
+        rest.close();
         console.close();
         schemas.close();
         endpoints.close();

@@ -32,6 +32,7 @@ import io.lograft.broker.monitoring.VoterShortage;
 import io.lograft.broker.queue.runtime.QueueLeaders;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.SettingSources;
+import io.lograft.broker.service.policy.PolicyGuard;
 import io.lograft.broker.transaction.TransactionEnding;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.image.ClusterImage;
@@ -81,8 +82,9 @@ final class NodeInsight implements AutoCloseable {
         PeerCalls peers = parts.peers();
         leaders = new LeaderQuestions(
                 shared.state(), new OffsetQueries(shared.replicas(), parts.facts(), shared.offsets()), peers);
+        PolicyGuard policies = parts.policies();
         service = new OperationsServiceApi(
-                new OperationsServiceApi.Knowledge(shared.state(), journal, settings, shared.replicas()),
+                new OperationsServiceApi.Knowledge(shared.state(), journal, settings, shared.replicas(), policies),
                 parts.clientCommands(),
                 security::upgradeObstacle,
                 peers,
@@ -97,6 +99,9 @@ final class NodeInsight implements AutoCloseable {
         diagnostics = new DiagnosticsServiceApi(state, gatekeeper.clients(), report::gather, peers, worker);
         historyService = new HistoryServiceApi(state, history, peers, worker);
         metrics.register(Metric.OLDEST_PROBLEM, () -> journal.oldestProblemMs(clock.wallMs()) / 1_000.0);
+        metrics.register(
+                Metric.POLICY_VIOLATIONS,
+                () -> policies.violations(state.image()).size());
         metrics.register(Metric.MISSING_VOTERS, () -> voterShortage().missingCount());
         metrics.register(
                 Metric.UNREACHABLE_LEADERS,

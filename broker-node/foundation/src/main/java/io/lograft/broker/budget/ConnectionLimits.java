@@ -26,7 +26,7 @@ public record ConnectionLimits(int descriptors, int reserve, int clientsMax, int
         return Math.min(descriptors / 4, NEW_MAX);
     }
 
-    /** Connections at the registry's port. Each may buffer a request before its client has signed in. */
+    /** Connections at the registry's port, and as many at the rest:// listener. Each may buffer a request before its client has signed in. */
     int registryMax() {
         return Math.max(httpMax, Math.min(descriptors / 4, newMax / 2));
     }

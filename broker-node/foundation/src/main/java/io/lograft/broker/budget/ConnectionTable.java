@@ -42,6 +42,7 @@ public final class ConnectionTable<C> {
     private final PendingConnections<C> pending = new PendingConnections<>();
     private final PendingConnections<C> http = new PendingConnections<>();
     private final PendingConnections<C> registry = new PendingConnections<>();
+    private final PendingConnections<C> rest = new PendingConnections<>();
     private final Map<C, Client> clients = new HashMap<>();
     private final Map<String, Integer> countByAddress = new HashMap<>();
     private final Map<Tenant, SequencedSet<C>> byTenant = new HashMap<>();
@@ -110,9 +111,18 @@ public final class ConnectionTable<C> {
 
     /** A connection to the schema registry. It takes a descriptor from those of clients, and none from probes. */
     public List<Closing<C>> arriveForRegistry(C connection, String address) {
-        long left = limits.descriptors() - limits.reserve() - settledDescriptors() + registry.size();
+        return arriveAtApi(registry, Limit.REGISTRY_CONNECTIONS, connection, address);
+    }
+
+    /** The same for the {@code rest://} listener, which has as many places of its own. */
+    public List<Closing<C>> arriveForRest(C connection, String address) {
+        return arriveAtApi(rest, Limit.REST_CONNECTIONS, connection, address);
+    }
+
+    private List<Closing<C>> arriveAtApi(PendingConnections<C> open, Limit limit, C connection, String address) {
+        long left = limits.descriptors() - limits.reserve() - settledDescriptors() + open.size();
         int countMax = (int) Math.min(limits.registryMax(), Math.max(NEW_OF_ADDRESS_MIN, left));
-        return arriveAmong(registry, countMax, Limit.REGISTRY_CONNECTIONS, connection, address);
+        return arriveAmong(open, countMax, limit, connection, address);
     }
 
     private List<Closing<C>> arriveAmong(
@@ -209,6 +219,7 @@ public final class ConnectionTable<C> {
             return pending.remove(connection)
                     || http.remove(connection)
                     || registry.remove(connection)
+                    || rest.remove(connection)
                     || brokers.remove(connection)
                     || carried.remove(connection);
         }
@@ -222,6 +233,7 @@ public final class ConnectionTable<C> {
         return clients.size()
                 + brokers.size()
                 + registry.size()
+                + rest.size()
                 + (ConnectionLimits.CARRIED_DESCRIPTORS - 1L) * carried.size();
     }
 
@@ -236,6 +248,6 @@ public final class ConnectionTable<C> {
     public record Census(int clients, int brokers, int notSignedIn, int http) {}
 
     public Census census() {
-        return new Census(clients.size(), brokers.size(), pending.size(), http.size() + registry.size());
+        return new Census(clients.size(), brokers.size(), pending.size(), http.size() + registry.size() + rest.size());
     }
 }

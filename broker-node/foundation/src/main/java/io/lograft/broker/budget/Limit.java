@@ -26,6 +26,7 @@ public enum Limit {
     SUBSCRIBE_STREAMS("subscribe-streams"),
     READ_MEMORY("read-memory"),
     REGISTRY_CONNECTIONS("registry-connections"),
+    REST_CONNECTIONS("rest-connections"),
     GROUP_STATE(GroupSettingTable.STATE_BYTES_MAX.key()),
     PRODUCER_STATES(RecordSettingTable.PRODUCER_STATES_MAX.key()),
     PRODUCER_OVERFLOW("producer-overflow");

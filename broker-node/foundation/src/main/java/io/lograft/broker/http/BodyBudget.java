@@ -1,19 +1,18 @@
 package io.lograft.broker.http;
 
-import java.util.concurrent.Semaphore;
+import io.lograft.broker.budget.Pool;
 
 /**
- * The memory for the bodies that arrive at one port. Their senders have not signed in yet, so only a few connections at
- * a time may send a large one.
+ * The memory for the bodies that arrive at one port. Their senders have not signed in yet, so their addresses share it.
  *
- * @param largePlaces one is held from the first byte beyond {@link #SMALL_BYTES_MAX} until the request is complete
+ * @param largeBytes a body above {@link #SMALL_BYTES_MAX} counts here as it arrives, until its handler has returned
  */
-record BodyBudget(int bytesMax, Semaphore largePlaces) {
+record BodyBudget(int bytesMax, Pool largeBytes) {
     static final int SMALL_BYTES_MAX = 64 << 10;
 
-    private static final int LARGE_MAX = 8;
+    private static final int LARGEST_OF_ADDRESS = 6;
 
     BodyBudget(int bytesMax) {
-        this(bytesMax, new Semaphore(LARGE_MAX));
+        this(bytesMax, Pool.withShare((long) LARGEST_OF_ADDRESS * bytesMax));
     }
 }

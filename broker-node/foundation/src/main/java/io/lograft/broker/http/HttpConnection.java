@@ -3,6 +3,8 @@ package io.lograft.broker.http;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.http.WebRequestDecoder.Arrival;
 import io.lograft.broker.http.WebRequestDecoder.Complete;
+import io.lograft.broker.http.WebRequestDecoder.Discarded;
+import io.lograft.broker.http.WebRequestDecoder.Progress;
 import io.lograft.broker.http.WebRequestDecoder.Unfinished;
 import io.lograft.broker.http.WebRequestDecoder.Unreadable;
 import io.netty.buffer.Unpooled;
@@ -43,7 +45,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<Arrival> {
 
     enum Phase {
         IDLE(Duration.ofSeconds(30)),
-        /** From the first byte of a request. A prober that speaks another protocol may never finish one. */
+        /** From the first byte of a request, or the last step of a long body. A prober that speaks another protocol may never finish one. */
         READING(Duration.ofSeconds(5)),
         /** Until the response is sent. A client that does not read it would keep it in memory for ever. */
         ANSWERING(Duration.ofSeconds(60));
@@ -64,6 +66,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<Arrival> {
     private Future<?> timer;
     /** True once no further request is accepted. The connection is closed after the last response. */
     private boolean isEnding;
+    /** True while a refused body may still arrive. Closing the connection then would destroy the refusal. */
+    private boolean isBodyPending;
 
     private HttpConnection(Channel channel, Routes routes, Executor threads) {
         this.channel = channel;
@@ -81,10 +85,19 @@ final class HttpConnection extends SimpleChannelInboundHandler<Arrival> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, Arrival arrival) {
-        if (isEnding) {
+        if (isEnding && !(arrival instanceof Discarded)) {
+            if (arrival instanceof Complete dropped) {
+                dropped.release().run();
+            }
             return;
         }
         switch (arrival) {
+            case Progress _ -> {
+                if (phase == Phase.READING) {
+                    enter(Phase.READING);
+                }
+            }
+            case Discarded _ -> endInput();
             case Unfinished part -> {
                 if (phase == Phase.IDLE) {
                     enter(Phase.READING);
@@ -96,11 +109,15 @@ final class HttpConnection extends SimpleChannelInboundHandler<Arrival> {
             }
             case Unreadable unreadable -> {
                 isEnding = true;
+                isBodyPending = unreadable.isBodyPending();
                 accept(unreadable);
             }
             // HTTP has the client repeat the requests that a closed connection has left unanswered.
             case Complete tooMany
-            when phase == Phase.ANSWERING && waitingBytes + tooMany.sizeBytes() > WAITING_BYTES_MAX -> isEnding = true;
+            when phase == Phase.ANSWERING && waitingBytes + tooMany.sizeBytes() > WAITING_BYTES_MAX -> {
+                isEnding = true;
+                tooMany.release().run();
+            }
             case Complete complete -> {
                 isEnding = !complete.keepsAlive();
                 waitingBytes += complete.sizeBytes();
@@ -122,11 +139,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<Arrival> {
             enter(Phase.ANSWERING);
             waitingBytes -= complete.sizeBytes();
             boolean isLast = isEnding && waiting.isEmpty();
-            threads.execute(() ->
-                    send(responseTo(complete.request()), complete.request().method(), isLast));
+            threads.execute(() -> send(responseTo(complete), complete.request().method(), isLast));
         } else if (next instanceof Unreadable unreadable) {
             enter(Phase.ANSWERING);
             send(unreadable.refusal(), "GET", true);
+        } else if (isBodyPending) {
+            enter(Phase.READING);
         } else if (isEnding) {
             channel.close();
         } else {
@@ -135,12 +153,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<Arrival> {
     }
 
     /** The top frame of a handler's thread. A fault in a page must not end the broker. */
-    private WebResponse responseTo(WebRequest request) {
+    private WebResponse responseTo(Complete complete) {
         try {
-            return routes.serve(request);
+            return routes.serve(complete.request());
         } catch (RuntimeException broken) {
             LOG.warn("an HTTP request failed", broken);
             return WebResponse.line(500, "INTERNAL: " + broken).with("X-Content-Type-Options", "nosniff");
+        } finally {
+            complete.release().run();
         }
     }
 
@@ -178,10 +198,15 @@ final class HttpConnection extends SimpleChannelInboundHandler<Arrival> {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
-            isEnding = true;
-            if (phase != Phase.ANSWERING) {
-                channel.close();
-            }
+            endInput();
+        }
+    }
+
+    private void endInput() {
+        isEnding = true;
+        isBodyPending = false;
+        if (phase != Phase.ANSWERING) {
+            channel.close();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.lograft.broker.http;
 
+import io.lograft.broker.budget.Pool;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -44,6 +45,12 @@ public final class Routes {
     /** Raises the limit of a request's body. */
     public Routes takingBodiesUpTo(int bytesMax) {
         bodies = new BodyBudget(bytesMax);
+        return this;
+    }
+
+    /** The same, with a pool of bytes for the large ones. */
+    public Routes takingBodiesUpTo(int bytesMax, Pool largeBytes) {
+        bodies = new BodyBudget(bytesMax, largeBytes);
         return this;
     }
 

@@ -45,24 +45,31 @@ public final class Visitors {
     }
 
     public Caller caller(WebRequest request) {
+        return new Caller(gatekeeper, signIn("http", request, cookie(request)), "", request.path(), false);
+    }
+
+    /** For a port that no web page may use. Browsers send the console's cookie to all ports of a host. */
+    public Identity withoutCookie(String protocol, WebRequest request) {
+        return signIn(protocol, request, Optional.empty());
+    }
+
+    private Identity signIn(String protocol, WebRequest request, Optional<String> cookie) {
         try {
-            Identity who = logins.admit("http", request.link().host(), () -> identify(request))
+            return logins.admit(protocol, request.link().host(), () -> identify(request, cookie))
                     .join();
-            return new Caller(gatekeeper, who, "", request.path(), false);
         } catch (CompletionException failed) {
             throw new RefusedException(RefusedException.in(failed));
         }
     }
 
-    private CompletableFuture<Identity> identify(WebRequest request) {
+    private CompletableFuture<Identity> identify(WebRequest request, Optional<String> cookie) {
         WebRequest.Link link = request.link();
         String header = request.header("Authorization").orElse(null);
         if (logins.isMeant(header, link.isEncrypted())) {
             return logins.byHeader(header, link.isEncrypted(), link.host());
         }
         return CompletableFuture.completedFuture(link.session()
-                .map(tls -> cookie(request)
-                        .map(sessions::get)
+                .map(tls -> cookie.map(sessions::get)
                         .filter(this::lasts)
                         .map(session -> session.who().at(link.host()))
                         .orElseGet(() -> certificates.orElseThrow().identify(tls, link.host())))

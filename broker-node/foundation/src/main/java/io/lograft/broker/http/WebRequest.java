@@ -1,10 +1,12 @@
 package io.lograft.broker.http;
 
+import com.google.protobuf.ByteString;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLSession;
 
 /**
@@ -14,7 +16,6 @@ import javax.net.ssl.SSLSession;
  * @param rawPath as it was sent
  * @param query the part behind the question mark as it was sent; empty if there is none
  * @param headers by their names in lower case
- * @param body read as UTF-8
  */
 public record WebRequest(
         String method,
@@ -22,11 +23,21 @@ public record WebRequest(
         String rawPath,
         String query,
         Map<String, List<String>> headers,
-        String body,
+        ByteString content,
         Link link) {
 
-    /** Both ends of a connection, and its TLS session if it has one. */
-    public record Link(InetAddress client, InetAddress server, Optional<SSLSession> session) {
+    /**
+     * Both ends of a connection, and its TLS session if it has one.
+     *
+     * @param hasInputEnded true once the client has closed its side, which nearly always means that it has left
+     */
+    public record Link(
+            InetAddress client, InetAddress server, Optional<SSLSession> session, BooleanSupplier hasInputEnded) {
+        /** For a client that stays. */
+        public Link(InetAddress client, InetAddress server, Optional<SSLSession> session) {
+            this(client, server, session, () -> false);
+        }
+
         public String host() {
             return client.getHostAddress();
         }
@@ -34,6 +45,11 @@ public record WebRequest(
         public boolean isEncrypted() {
             return session.isPresent();
         }
+    }
+
+    /** The content, read as UTF-8. */
+    public String body() {
+        return content.toStringUtf8();
     }
 
     /** True for GET and HEAD. */

@@ -1,10 +1,14 @@
 package io.lograft.broker.http;
 
+import com.google.protobuf.ByteString;
+import io.lograft.broker.budget.Pool;
+import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.transport.BrokerTls;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpObject;
@@ -14,11 +18,11 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.AsciiString;
 import io.netty.util.ReferenceCountUtil;
-import java.io.ByteArrayOutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -39,24 +43,44 @@ final class WebRequestDecoder extends HttpRequestDecoder {
 
     private static final int HEADER_COST_BYTES = 200;
 
+    static final int PROGRESS_BYTES = 256 << 10;
+
     /** What has come from the client. */
     sealed interface Arrival {}
 
     /** Some bytes of a request that is not complete yet. */
     record Unfinished(boolean awaitsContinue) implements Arrival {}
 
-    /** A request, and about how much memory it takes. */
-    record Complete(WebRequest request, boolean keepsAlive, int sizeBytes) implements Arrival {}
+    /** A long body has grown by a step, which earns it more time. */
+    record Progress() implements Arrival {}
 
-    /** A request that cannot be served, and after which the connection is closed. */
-    record Unreadable(WebResponse refusal) implements Arrival {}
+    /**
+     * A request, and about how much memory it takes.
+     *
+     * @param release gives the memory of its body back, on any thread
+     */
+    record Complete(WebRequest request, boolean keepsAlive, int sizeBytes, Runnable release) implements Arrival {}
+
+    /**
+     * A request that cannot be served, and after which the connection is closed.
+     *
+     * @param isBodyPending the rest of its body may still come, and ends with {@link Discarded}
+     */
+    record Unreadable(WebResponse refusal, boolean isBodyPending) implements Arrival {}
+
+    /** The end of a body that was refused. */
+    record Discarded() implements Arrival {}
 
     private final BodyBudget budget;
-    private boolean hasLargePlace;
+
+    /** Null unless a large body is arriving. */
+    private Pool.Lease largeBytes;
+
     private HttpRequest head;
-    private ByteArrayOutputStream body = new ByteArrayOutputStream(0);
-    private long bodyBytes;
+    private ByteString.Output body = ByteString.newOutput();
+    private boolean isRefused;
     private int headerCount;
+    private volatile boolean hasInputEnded;
 
     WebRequestDecoder(BodyBudget budget) {
         super(new HttpDecoderConfig()
@@ -98,58 +122,87 @@ final class WebRequestDecoder extends HttpRequestDecoder {
         }
         if (part instanceof HttpRequest begun) {
             head = begun;
-            context.fireChannelRead(new Unfinished(HttpUtil.is100ContinueExpected(begun)));
-        }
-        if (part instanceof HttpContent piece) {
-            bodyBytes += piece.content().readableBytes();
-            // The rest of a long body is still read, or closing the connection would destroy the refusal.
-            if (hasRoom(piece.content().readableBytes())) {
-                body.writeBytes(ByteBufUtil.getBytes(piece.content()));
+            if (HttpUtil.getContentLength(begun, 0L) > budget.bytesMax()) {
+                refuse(tooLarge(), context);
+            } else {
+                context.fireChannelRead(new Unfinished(HttpUtil.is100ContinueExpected(begun)));
             }
         }
+        if (part instanceof HttpContent piece && !isRefused) {
+            append(piece.content(), context);
+        }
         if (part instanceof LastHttpContent) {
-            Arrival arrival = finish(context.channel());
-            leaveLargePlace();
+            Arrival arrival = isRefused ? new Discarded() : finish(context.channel());
+            dropBody();
             head = null;
-            body = new ByteArrayOutputStream(0);
-            bodyBytes = 0;
             headerCount = 0;
             context.fireChannelRead(arrival);
         }
     }
 
-    /** Once a piece is left out, so are all after it. */
-    private boolean hasRoom(int pieceBytes) {
-        if (bodyBytes > budget.bytesMax() || body.size() + (long) pieceBytes != bodyBytes) {
-            return false;
+    private void append(ByteBuf piece, ChannelHandlerContext context) {
+        int before = body.size();
+        long after = (long) before + piece.readableBytes();
+        if (after > budget.bytesMax()) {
+            refuse(tooLarge(), context);
+        } else if (after > BodyBudget.SMALL_BYTES_MAX && !takeRoom(piece.readableBytes(), context.channel())) {
+            refuse(WebResponse.line(503, "too many large requests are arriving; try again"), context);
+        } else {
+            body.write(ByteBufUtil.getBytes(piece), 0, piece.readableBytes());
+            if (after / PROGRESS_BYTES > before / PROGRESS_BYTES) {
+                context.fireChannelRead(new Progress());
+            }
         }
-        if (bodyBytes > BodyBudget.SMALL_BYTES_MAX && !hasLargePlace) {
-            hasLargePlace = budget.largePlaces().tryAcquire();
-            return hasLargePlace;
-        }
-        return true;
     }
 
-    private void leaveLargePlace() {
-        if (hasLargePlace) {
-            hasLargePlace = false;
-            budget.largePlaces().release();
+    private boolean takeRoom(int pieceBytes, Channel connection) {
+        if (largeBytes != null) {
+            return largeBytes.tryTake(pieceBytes);
+        }
+        largeBytes = budget.largeBytes()
+                .lease(Tenant.at(addressOf(connection.remoteAddress()).getHostAddress()));
+        return largeBytes.tryTake((long) body.size() + pieceBytes);
+    }
+
+    private static InetAddress addressOf(SocketAddress end) {
+        return ((InetSocketAddress) end).getAddress();
+    }
+
+    private WebResponse tooLarge() {
+        return WebResponse.line(413, "a request's body may have " + budget.bytesMax() + " bytes");
+    }
+
+    /** No later request of the connection is served. */
+    private void refuse(WebResponse refusal, ChannelHandlerContext context) {
+        isRefused = true;
+        dropBody();
+        context.fireChannelRead(new Unreadable(refusal, true));
+    }
+
+    private void dropBody() {
+        body = ByteString.newOutput();
+        if (largeBytes != null) {
+            largeBytes.close();
+            largeBytes = null;
         }
     }
 
     @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
+        if (event instanceof ChannelInputShutdownEvent) {
+            hasInputEnded = true;
+        }
+        super.userEventTriggered(context, event);
+    }
+
+    @Override
     protected void handlerRemoved0(ChannelHandlerContext context) throws Exception {
-        leaveLargePlace();
+        hasInputEnded = true;
+        dropBody();
         super.handlerRemoved0(context);
     }
 
     private Arrival finish(Channel connection) {
-        if (bodyBytes > budget.bytesMax()) {
-            return new Unreadable(WebResponse.line(413, "a request's body may have " + budget.bytesMax() + " bytes"));
-        }
-        if (bodyBytes != body.size()) {
-            return new Unreadable(WebResponse.line(503, "too many large requests are arriving; try again"));
-        }
         URI target;
         try {
             target = new URI(head.uri());
@@ -169,16 +222,20 @@ final class WebRequestDecoder extends HttpRequestDecoder {
                 Objects.toString(target.getRawPath(), ""),
                 Objects.toString(target.getRawQuery(), ""),
                 headers,
-                body.toString(StandardCharsets.UTF_8),
+                body.toByteString(),
                 new WebRequest.Link(
-                        ((InetSocketAddress) connection.remoteAddress()).getAddress(),
-                        ((InetSocketAddress) connection.localAddress()).getAddress(),
-                        BrokerTls.sessionOf(connection)));
-        return new Complete(request, HttpUtil.isKeepAlive(head), sizeBytes);
+                        addressOf(connection.remoteAddress()),
+                        addressOf(connection.localAddress()),
+                        BrokerTls.sessionOf(connection),
+                        () -> hasInputEnded));
+        Runnable release = largeBytes == null ? () -> {} : largeBytes::close;
+        largeBytes = null;
+        return new Complete(request, HttpUtil.isKeepAlive(head), sizeBytes, release);
     }
 
     private static Unreadable malformed(String why) {
         return new Unreadable(
-                WebResponse.line(400, "the request is malformed: " + why).with("X-Content-Type-Options", "nosniff"));
+                WebResponse.line(400, "the request is malformed: " + why).with("X-Content-Type-Options", "nosniff"),
+                false);
     }
 }

@@ -39,6 +39,11 @@ public enum Metric {
             Type.GAUGE,
             "lograft_missing_voters",
             "Voters that the metadata quorum lacks, compared with metadata.voters."),
+    POLICY_VIOLATIONS(
+            Section.CLUSTER,
+            Type.GAUGE,
+            "lograft_topics_violating_policy",
+            "Topics that break a topic.policy.* setting."),
     UNREACHABLE_LEADERS(
             Section.CLUSTER,
             Type.GAUGE,
@@ -165,7 +170,7 @@ public enum Metric {
             Section.REQUESTS,
             Type.COUNTER,
             "lograft_request_errors",
-            "Kafka responses with an error, by their first error code, and gRPC calls that failed.",
+            "Kafka responses with an error, by their first error code, and gRPC calls and rest:// requests that failed.",
             "protocol",
             "request",
             "error"),

@@ -129,6 +129,11 @@ public final class ConnectionAdmission {
         decide(all -> all.arriveForRegistry(permit, permit.address())).forEach(this::close);
     }
 
+    public void acceptRest(Channel connection) {
+        ConnectionPermit permit = permit(connection);
+        decide(all -> all.arriveForRest(permit, permit.address())).forEach(this::close);
+    }
+
     private ConnectionPermit permit(Channel connection) {
         ConnectionPermit permit = new ConnectionPermit(this, connection);
         connection.closeFuture().addListener(closed -> decide(all -> all.remove(permit)));

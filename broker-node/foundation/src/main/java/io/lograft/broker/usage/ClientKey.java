@@ -4,6 +4,7 @@ package io.lograft.broker.usage;
 public record ClientKey(String user, String clientId, String protocol, String host) {
     public static final String KAFKA = "kafka";
     public static final String GRPC = "grpc";
+    public static final String REST = "rest";
 
     /** Stands for all users, client ids or hosts for which there is no room. */
     public static final String OTHER = "(other)";

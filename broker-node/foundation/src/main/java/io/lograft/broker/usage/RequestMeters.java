@@ -18,6 +18,7 @@ public final class RequestMeters {
 
     private final AtomicReferenceArray<Kind> kafka = new AtomicReferenceArray<>(KAFKA_KEYS);
     private final Map<String, Kind> grpc = new ConcurrentHashMap<>();
+    private final Map<String, Kind> rest = new ConcurrentHashMap<>();
 
     /** The meters of one kind of request. */
     public static final class Kind {
@@ -62,6 +63,11 @@ public final class RequestMeters {
         return grpc.computeIfAbsent(method, name -> new Kind(ClientKey.GRPC, name));
     }
 
+    /** The same for a route of the {@code rest://} listener. */
+    public Kind ofRest(String route) {
+        return rest.computeIfAbsent(route, name -> new Kind(ClientKey.REST, name));
+    }
+
     /** In the text format of Prometheus. */
     public String metrics() {
         MetricFamily counts = new MetricFamily(Metric.REQUESTS);
@@ -69,7 +75,9 @@ public final class RequestMeters {
         MetricFamily times = new MetricFamily(Metric.REQUEST_TIME);
         Stream<Kind> ofKafka =
                 IntStream.range(0, KAFKA_KEYS).mapToObj(kafka::get).filter(Objects::nonNull);
-        for (Kind kind : Stream.concat(ofKafka, grpc.values().stream()).toList()) {
+        for (Kind kind : Stream.of(ofKafka, grpc.values().stream(), rest.values().stream())
+                .flatMap(kinds -> kinds)
+                .toList()) {
             counts.add(kind.count.sum(), kind.protocol, kind.name);
             kind.errors.forEach((error, count) -> errors.add(count.sum(), kind.protocol, kind.name, error));
             if (kind.isTimed) {

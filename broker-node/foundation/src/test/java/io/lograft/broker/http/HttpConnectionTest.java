@@ -3,6 +3,7 @@ package io.lograft.broker.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.budget.Budgets;
+import io.lograft.broker.budget.Pool;
 import io.lograft.broker.budget.Tenant;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -15,7 +16,6 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,27 +28,37 @@ final class HttpConnectionTest {
     private final ArrayDeque<Runnable> handlers = new ArrayDeque<>();
     private final Budgets budgets = Budgets.ofHeap(256 << 20);
     private final UnreadResponses unread = new UnreadResponses(budgets);
-    private final EmbeddedChannel channel = new EmbeddedChannel() {
-        @Override
-        protected SocketAddress localAddress0() {
-            return HERE;
-        }
+    private final Routes routes = new Routes();
+    private EmbeddedChannel channel = newChannel();
 
-        @Override
-        protected SocketAddress remoteAddress0() {
-            return HERE;
-        }
-    };
+    private static EmbeddedChannel newChannel() {
+        return new EmbeddedChannel() {
+            @Override
+            protected SocketAddress localAddress0() {
+                return HERE;
+            }
+
+            @Override
+            protected SocketAddress remoteAddress0() {
+                return HERE;
+            }
+        };
+    }
 
     @BeforeEach
     void connect() {
-        Routes routes = new Routes()
-                .get("/echo", request -> WebResponse.line(200, "query " + request.query()))
+        routes.get("/echo", request -> WebResponse.line(200, "query " + request.query()))
                 .add("POST", "/echo", request -> WebResponse.line(200, "body " + request.body()))
                 .get("/large", request -> large("greedy"))
                 .get("/broken", request -> {
                     throw new IllegalStateException("planted");
                 });
+        reconnect();
+    }
+
+    private void reconnect() {
+        channel.finishAndReleaseAll();
+        channel = newChannel();
         channel.freezeTime();
         HttpConnection.serve(channel, routes, handlers::add);
     }
@@ -86,23 +96,53 @@ final class HttpConnectionTest {
     }
 
     @Test
-    void onlyAFewLargeBodiesArriveAtATime() {
-        BodyBudget budget = new BodyBudget(1 << 20, new Semaphore(1));
-        String request = post(BodyBudget.SMALL_BYTES_MAX + 2);
-        EmbeddedChannel slow = new EmbeddedChannel(new WebRequestDecoder(budget));
-        EmbeddedChannel second = new EmbeddedChannel(new WebRequestDecoder(budget));
+    void aLongBodyIsRefusedByItsLengthBeforeItIsSent() {
+        assertThat(ask("POST /echo HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 9000000000\r\n\r\n"))
+                .startsWith("HTTP/1.1 413")
+                .contains("Connection: close");
+        assertThat(ask("x".repeat(1 << 20))).isEmpty();
+        assertClosedAfter(5);
+    }
 
-        slow.writeInbound(Unpooled.copiedBuffer(request.substring(0, request.length() - 1), StandardCharsets.UTF_8));
-        second.writeInbound(Unpooled.copiedBuffer(request, StandardCharsets.UTF_8));
+    @Test
+    void aBodyWithoutALengthIsRefusedAtTheLimit() {
+        String chunk = "8000\r\n" + "x".repeat(0x8000) + "\r\n";
 
-        assertThat(second.inboundMessages())
-                .last()
-                .isInstanceOfSatisfying(
-                        WebRequestDecoder.Unreadable.class,
-                        refused -> assertThat(refused.refusal().status()).isEqualTo(503));
-        slow.finishAndReleaseAll();
-        second.finishAndReleaseAll();
-        assertThat(budget.largePlaces().availablePermits()).isOne();
+        assertThat(ask("POST /echo HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n" + chunk + chunk))
+                .isEmpty();
+        assertThat(ask(chunk)).startsWith("HTTP/1.1 413");
+        assertThat(ask("0\r\n\r\n")).isEmpty();
+        assertThat(channel.isOpen()).isFalse();
+    }
+
+    @Test
+    void aLargeBodyCountsUntilItsHandlerHasReturned() {
+        Pool pool = Pool.withShare(100_000);
+        routes.takingBodiesUpTo(1 << 20, pool);
+        reconnect();
+
+        send(post(90_000));
+        assertThat(pool.held()).isEqualTo(90_000);
+        assertThat(responses()).startsWith("HTTP/1.1 200");
+        assertThat(pool.held()).isZero();
+        assertThat(ask(post(110_000))).startsWith("HTTP/1.1 503");
+        assertThat(pool.held()).isZero();
+    }
+
+    @Test
+    void aLongBodyHasTimeWhileItGrowsAndItsMemoryReturnsIfItStops() {
+        Pool pool = Pool.withShare(1 << 20);
+        routes.takingBodiesUpTo(1 << 20, pool);
+        reconnect();
+
+        send("POST /echo HTTP/1.1\r\nContent-Length: 1000000\r\n\r\n");
+        for (int step = 0; step < 2; step++) {
+            pass(4);
+            send("x".repeat(WebRequestDecoder.PROGRESS_BYTES));
+        }
+
+        assertClosedAfter(5);
+        assertThat(pool.held()).isZero();
     }
 
     @Test

@@ -31,7 +31,8 @@ public record ConsoleAccess(
     private static final Pattern PRIVATE_NAME =
             Pattern.compile("[^.]+|.+\\.(localhost|internal|svc|cluster\\.local|home\\.arpa)");
 
-    boolean mayRead(WebRequest request) {
+    /** False if a web page may have pointed its own DNS name at this broker. */
+    public boolean mayRead(WebRequest request) {
         // The browser has checked the name against the broker's certificate.
         if (request.link().isEncrypted() || isOwnName(request) || isListed(request) || allowedHosts.contains("*")) {
             return true;

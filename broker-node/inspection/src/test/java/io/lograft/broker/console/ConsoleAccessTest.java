@@ -2,6 +2,7 @@ package io.lograft.broker.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.lograft.broker.http.WebRequest;
 import java.net.InetAddress;
 import java.util.HashMap;
@@ -105,6 +106,6 @@ class ConsoleAccessTest {
         }
         WebRequest.Link link =
                 new WebRequest.Link(InetAddress.ofLiteral(client), InetAddress.ofLiteral(server), Optional.empty());
-        return new WebRequest("GET", "/", "/", "", headers, "", link);
+        return new WebRequest("GET", "/", "/", "", headers, ByteString.EMPTY, link);
     }
 }

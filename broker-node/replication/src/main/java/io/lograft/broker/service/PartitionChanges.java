@@ -1,5 +1,6 @@
 package io.lograft.broker.service;
 
+import io.lograft.broker.service.policy.PolicyGuard;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.MetadataCommand;
@@ -7,11 +8,13 @@ import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.metadata.control.TopicRules;
 import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -37,6 +40,7 @@ public final class PartitionChanges {
 
     private final ClusterState state;
     private final CommandSubmitter controller;
+    private final PolicyGuard policies;
 
     /**
      * Where a partition is to have its replicas.
@@ -63,13 +67,18 @@ public final class PartitionChanges {
 
     /** Hands changes to the controller; names become ids by this broker's own image. */
     public PartitionChanges(ClusterState state, CommandSubmitter controller) {
+        this(state, controller, PolicyGuard.unconfigured());
+    }
+
+    public PartitionChanges(ClusterState state, CommandSubmitter controller, PolicyGuard policies) {
+        this.policies = policies;
         this.state = state;
         this.controller = controller;
     }
 
     /** The same elections as parts of one request: their replies come after the batch has ended. */
     public PartitionChanges in(CommandBatch batch) {
-        return new PartitionChanges(state, batch);
+        return new PartitionChanges(state, batch, policies);
     }
 
     // ---- elections
@@ -125,18 +134,22 @@ public final class PartitionChanges {
             return CompletableFuture.completedFuture(Outcome.refused(ErrorCode.INVALID_REQUEST, fault.get()));
         }
         Map<TopicPartition, Optional<CommandReply>> asked = new LinkedHashMap<>();
-        List<PartitionTarget> known = targets.stream()
-                .flatMap(target -> {
-                    Optional<TopicImage> topic = state.image().topic(target.topic());
-                    asked.put(
-                            new TopicPartition(target.topic(), target.partition()),
-                            topic.isPresent()
-                                    ? Optional.empty()
-                                    : Optional.of(
-                                            CommandReply.refused(ErrorCode.UNKNOWN_TOPIC, unknown(target.topic()))));
-                    return topic.map(found -> target(found, target)).stream();
-                })
-                .toList();
+        List<PartitionTarget> known = new ArrayList<>();
+        ClusterImage image = state.image();
+        for (Target target : targets) {
+            Optional<TopicImage> topic = image.topic(target.topic());
+            Optional<CommandReply> refusal = topic.isPresent()
+                    ? policies.refusalToReassign(
+                            image,
+                            topic.get(),
+                            target.partition(),
+                            target.replicas().size())
+                    : Optional.of(CommandReply.refused(ErrorCode.UNKNOWN_TOPIC, unknown(target.topic())));
+            asked.put(new TopicPartition(target.topic(), target.partition()), refusal);
+            if (refusal.isEmpty()) {
+                known.add(target(topic.get(), target));
+            }
+        }
         if (!validateOnly) {
             LOG.info(
                     "an operator asks for other replicas of {} partitions, with at most {} bytes per second (0: no limit)",

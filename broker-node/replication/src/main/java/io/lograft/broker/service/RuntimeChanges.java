@@ -1,8 +1,10 @@
 package io.lograft.broker.service;
 
+import io.lograft.broker.service.policy.TopicPolicy;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.control.TopicRules;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.ErrorCode;
@@ -38,6 +40,7 @@ public final class RuntimeChanges {
                     CommandReply.refused(ErrorCode.INVALID_CONFIG, announced.get() + " is set in each broker's file"));
         }
         return TopicChanges.checkSizes("'" + owner.name() + "'", set, removed)
+                .or(() -> refusalOfPolicy(owner, set))
                 .or(() -> SettingLimits.refusal(owner, set).filter(any -> onExcess == SettingLimits.OnExcess.REFUSE))
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> {
@@ -47,6 +50,30 @@ public final class RuntimeChanges {
                     return controller.submit(
                             new MetadataCommand.AlterSettings(owner, change.set(), change.removed(), validateOnly));
                 });
+    }
+
+    /** Any broker takes a client's change, so a policy for one of them would protect nothing. */
+    private static Optional<CommandReply> refusalOfPolicy(SettingsOwner owner, Map<String, String> set) {
+        for (Setting<?> setting : TopicPolicy.SETTINGS) {
+            String value = set.getOrDefault(setting.key(), "");
+            if (value.isBlank()) {
+                continue;
+            }
+            if (!owner.equals(SettingsOwner.ALL_BROKERS)) {
+                return invalid(setting.key() + " can only be changed for all brokers");
+            }
+            try {
+                setting.read(value);
+            } catch (IllegalArgumentException wrong) {
+                return invalid(setting.key() + " is '" + TopicRules.abbreviate(value) + "' (" + wrong.getMessage()
+                        + "), allowed is " + setting.allowed());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<CommandReply> invalid(String message) {
+        return Optional.of(CommandReply.refused(ErrorCode.INVALID_CONFIG, message));
     }
 
     private static boolean isAnnounced(String key) {

@@ -1,5 +1,6 @@
 package io.lograft.broker.service;
 
+import io.lograft.broker.service.policy.PolicyGuard;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.TopicDefaults;
@@ -45,11 +46,12 @@ public final class TopicChanges {
     private final Supplier<ClusterImage> image;
     private final Map<String, String> newTopicSettings;
     private final SettingLimits.OnExcess onExcess;
+    private final PolicyGuard policies;
     private final SecureRandom random = new SecureRandom();
 
     /** {@code defaults}: for the values that a request leaves out. */
     public TopicChanges(CommandSubmitter controller, TopicDefaults defaults, Supplier<ClusterImage> image) {
-        this(controller, defaults, image, Map.of(), SettingLimits.OnExcess.REFUSE);
+        this(controller, defaults, image, Map.of(), SettingLimits.OnExcess.REFUSE, PolicyGuard.unconfigured());
     }
 
     /** {@code newTopicSettings}: a new topic gets each as its own, unless the request sets it. */
@@ -58,7 +60,9 @@ public final class TopicChanges {
             TopicDefaults defaults,
             Supplier<ClusterImage> image,
             Map<String, String> newTopicSettings,
-            SettingLimits.OnExcess onExcess) {
+            SettingLimits.OnExcess onExcess,
+            PolicyGuard policies) {
+        this.policies = policies;
         this.onExcess = onExcess;
         this.newTopicSettings = newTopicSettings;
         this.controller = controller;
@@ -68,7 +72,7 @@ public final class TopicChanges {
 
     /** The same changes as parts of one request: their replies come after the batch has ended. */
     public TopicChanges in(CommandBatch batch) {
-        return new TopicChanges(controller.redirectedTo(batch), defaults, image, newTopicSettings, onExcess);
+        return new TopicChanges(controller.redirectedTo(batch), defaults, image, newTopicSettings, onExcess, policies);
     }
 
     public TopicDefaults defaults() {
@@ -197,7 +201,9 @@ public final class TopicChanges {
         Optional<CommandReply> refusal = command instanceof MetadataCommand.AlterTopic change
                 ? MirrorRules.checkKeepsPolicy(image.get(), change)
                 : Optional.empty();
-        return refusal.map(CompletableFuture::completedFuture).orElseGet(() -> controller.submit(command));
+        return refusal.or(() -> policies.refusal(image.get(), command))
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> controller.submit(command));
     }
 
     /**

@@ -2,6 +2,7 @@ package io.lograft.broker.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.service.policy.PolicyGuard;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.TopicDefaults;
@@ -61,7 +62,12 @@ final class RemoteStorageGuardTest {
     @Test
     void aNewTopicGetsTheBrokersDefaultUnlessItHasItsOwn() {
         TopicChanges changes = new TopicChanges(
-                guard, TopicDefaults.STANDARD, ClusterImage::empty, Map.of(KEY, "true"), SettingLimits.OnExcess.REFUSE);
+                guard,
+                TopicDefaults.STANDARD,
+                ClusterImage::empty,
+                Map.of(KEY, "true"),
+                SettingLimits.OnExcess.REFUSE,
+                PolicyGuard.unconfigured());
 
         assertThat(changes.stored(Map.of())).containsEntry(KEY, "true");
         assertThat(changes.stored(Map.of(KEY, ""))).containsEntry(KEY, "true");

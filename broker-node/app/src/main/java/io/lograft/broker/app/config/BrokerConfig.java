@@ -5,6 +5,7 @@ import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.ratis.QuorumConfig;
 import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.model.BrokerId;
+import java.util.Optional;
 
 /**
  * Everything that is configured, one record for each component. Immutable; {@link ConfigLoader} makes it.
@@ -18,6 +19,7 @@ import io.lograft.model.BrokerId;
  * @param liveness timeouts between brokers
  * @param groups consumer groups
  * @param transactions limits of transactions, and their internal topic
+ * @param rest the listener for records and queues over plain HTTP
  * @param operations rack, logging and console
  * @param security authentication and authorization
  */
@@ -33,6 +35,7 @@ public record BrokerConfig(
         TransactionConfig transactions,
         MirrorConfig mirrors,
         RegistryConfig registry,
+        Optional<HostPort> rest,
         SimpleApiLimits simpleApi,
         OperationsConfig operations,
         SecurityConfig security) {

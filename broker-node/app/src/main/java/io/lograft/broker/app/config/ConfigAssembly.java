@@ -73,6 +73,7 @@ final class ConfigAssembly {
                 transactions(),
                 MirrorConfig.of(values),
                 RegistryConfig.of(values),
+                values.value(ConfigKeys.LISTENERS).rest(),
                 simpleApi(),
                 operations(),
                 SecurityKeys.read(values, network.kafka(), isPlaintextMeant));

@@ -1,6 +1,7 @@
 package io.lograft.broker.app.config;
 
 import io.lograft.broker.app.schema.RegistryAddress;
+import io.lograft.broker.service.policy.TopicPolicy;
 import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.metadata.setting.NetworkSettingTable;
 import io.lograft.metadata.setting.OperationsSettingTable;
@@ -90,7 +91,9 @@ final class ConfigKeys {
     /** {@code converted}: they replace their rows, so that a bad value is reported together with all others. */
     private static Map<String, Setting<?>> all(Setting<?>... converted) {
         Map<String, Setting<?>> all = new LinkedHashMap<>();
-        Stream.concat(SettingTable.all().stream().filter(Setting::isInFile), Stream.of(converted))
+        Stream.of(SettingTable.all(), TopicPolicy.SETTINGS, List.of(converted))
+                .<Setting<?>>flatMap(List::stream)
+                .filter(Setting::isInFile)
                 .forEach(setting -> all.put(setting.key(), setting));
         return Collections.unmodifiableMap(all);
     }

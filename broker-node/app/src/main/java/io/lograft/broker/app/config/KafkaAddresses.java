@@ -61,7 +61,7 @@ final class KafkaAddresses {
     /** So many brokers with the same ZooKeeper are looked for on its host. */
     private static final int BROKERS_AT_ZOOKEEPER = 5;
 
-    static final Set<String> OWN_SCHEMES = Set.of("grpc", "raft", "http", "registry");
+    static final Set<String> OWN_SCHEMES = Set.of("grpc", "raft", "http", "registry", "rest");
 
     private final Map<String, String> kafka;
     private final BrokerId self;
@@ -177,7 +177,9 @@ final class KafkaAddresses {
         return Stream.of(
                         brokers,
                         clients.values().stream().map(address -> "kafka://" + address),
-                        Stream.ofNullable(own.get("registry")).map(address -> "registry://" + address))
+                        Stream.of("registry", "rest")
+                                .filter(own::containsKey)
+                                .map(scheme -> scheme + "://" + own.get(scheme)))
                 .flatMap(listeners -> listeners)
                 .collect(Collectors.joining(","));
     }

@@ -152,9 +152,12 @@ final class KafkaSettings {
             missing(
                     "there are no plug-ins; the environment can set every key (LOGRAFT_BROKER_ID for broker.id)",
                     Set.of(),
-                    "alter.config.policy.class.name",
                     "config.providers",
-                    "config.providers.*",
+                    "config.providers.*"),
+            missing(
+                    "there are no plug-ins; write the rules as topic.policy.* settings",
+                    Set.of(),
+                    "alter.config.policy.class.name",
                     "create.topic.policy.class.name"),
             missing("\"lograft partition move-dir\" empties a directory", Set.of(), "cordoned.log.dirs"),
             new Row(

@@ -10,9 +10,16 @@ import java.util.Optional;
  * The ports of a broker.
  *
  * @param registry for the REST API of the schema registry
+ * @param rest for records and queues over plain HTTP
  * @param kafka for Kafka's protocol, any number
  */
-record Listeners(HostPort grpc, HostPort raft, HostPort http, Optional<HostPort> registry, List<HostPort> kafka) {
+record Listeners(
+        HostPort grpc,
+        HostPort raft,
+        HostPort http,
+        Optional<HostPort> registry,
+        Optional<HostPort> rest,
+        List<HostPort> kafka) {
     private static final String KAFKA = "kafka";
 
     Listeners {
@@ -26,9 +33,11 @@ record Listeners(HostPort grpc, HostPort raft, HostPort http, Optional<HostPort>
         for (String part : parts) {
             int end = part.indexOf("://");
             String scheme = end < 0 ? part : part.substring(0, end);
-            if (end < 0 || !List.of("grpc", "raft", "http", "registry", KAFKA).contains(scheme)) {
+            if (end < 0
+                    || !List.of("grpc", "raft", "http", "registry", "rest", KAFKA)
+                            .contains(scheme)) {
                 throw new IllegalArgumentException(
-                        "\"" + part + "\" is no grpc://, raft://, http://, kafka:// or registry:// listener");
+                        "\"" + part + "\" is no grpc://, raft://, http://, kafka://, registry:// or rest:// listener");
             }
             HostPort address = HostPort.parse(part.substring(end + 3));
             if (scheme.equals(KAFKA)) {
@@ -38,9 +47,10 @@ record Listeners(HostPort grpc, HostPort raft, HostPort http, Optional<HostPort>
             }
         }
         Optional<HostPort> registry = Optional.ofNullable(single.remove("registry"));
+        Optional<HostPort> rest = Optional.ofNullable(single.remove("rest"));
         if (single.size() < 3) {
             throw new IllegalArgumentException("one of the three is missing");
         }
-        return new Listeners(single.get("grpc"), single.get("raft"), single.get("http"), registry, kafka);
+        return new Listeners(single.get("grpc"), single.get("raft"), single.get("http"), registry, rest, kafka);
     }
 }

@@ -10,6 +10,7 @@ import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionService;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.lograft.broker.api.access.GrpcGate;
+import io.lograft.broker.api.access.LocalCalls;
 import io.lograft.broker.app.config.HostPort;
 import io.lograft.broker.app.config.NetworkConfig;
 import io.lograft.broker.app.member.BrokerReadiness;
@@ -170,6 +171,11 @@ public final class Endpoints implements AutoCloseable {
         return listener.isAllInterfaces()
                 ? new InetSocketAddress(listener.port())
                 : new InetSocketAddress(listener.host(), listener.port());
+    }
+
+    /** The same services for another front of this broker. */
+    public LocalCalls localCalls() {
+        return new LocalCalls(services, readiness::isCutOff);
     }
 
     /** Where this process itself reaches the gRPC listener. */

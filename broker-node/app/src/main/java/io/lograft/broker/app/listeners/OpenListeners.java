@@ -106,7 +106,7 @@ public record OpenListeners(BrokerConfig config) {
         return Stream.concat(
                         Stream.concat(
                                 Stream.of(network.grpc(), network.raft(), network.http()),
-                                config.registry().listener().stream()),
+                                Stream.concat(config.registry().listener().stream(), config.rest().stream())),
                         network.kafka().listeners().stream().map(KafkaConfig.Listener::address))
                 .filter(listener -> Optional.ofNullable(
                                 Endpoints.address(listener).getAddress())

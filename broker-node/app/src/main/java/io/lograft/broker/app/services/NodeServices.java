@@ -45,6 +45,7 @@ import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.service.SpreadingSubmitter;
 import io.lograft.broker.service.TimedSubmitter;
 import io.lograft.broker.service.TopicChanges;
+import io.lograft.broker.service.policy.PolicyGuard;
 import io.lograft.broker.service.read.ReadBuffers;
 import io.lograft.broker.transaction.runtime.TransactionCoordinators;
 import io.lograft.broker.transport.PeerChannels;
@@ -111,7 +112,12 @@ public final class NodeServices {
                     config.topics(),
                     session::image,
                     config.remote().newTopicSettings(),
-                    SettingLimits.OnExcess.of(settings));
+                    SettingLimits.OnExcess.of(settings),
+                    policies());
+        }
+
+        public PolicyGuard policies() {
+            return new PolicyGuard(config.brokerId(), settings::startedWith);
         }
 
         public DeadLetterTopics deadLetterTopics() {

@@ -115,7 +115,7 @@ public record SharedServices(
                                 offsets,
                                 threads.queue(),
                                 Math.max(QUEUE_BYTES_MIN, MemoryUse.QUEUES.bytesOfThisProcess()))),
-                new PartitionChanges(state, parts.clientCommands()),
+                new PartitionChanges(state, parts.clientCommands(), parts.policies()),
                 new QuorumReader(new QuorumFacts(parts), QuorumMessages.over(parts.peers())));
     }
 

@@ -32,6 +32,14 @@ class ConfigLoaderTest {
     Path directory;
 
     @Test
+    void plainHttpIsServedOnlyIfItsListenerIsNamed() throws ConfigException {
+        assertThat(load().rest()).isEmpty();
+        assertThat(load("listeners=grpc://:7400,raft://:7401,http://:7402,rest://:7405")
+                        .rest())
+                .contains(new HostPort("", 7405));
+    }
+
+    @Test
     void theRegistryTakesItsDefaultPortOnlyIfNoOtherIsNamed() throws Exception {
         String ports = "listeners=grpc://:7500,raft://:7501,http://:7502";
 
@@ -170,6 +178,7 @@ class ConfigLoaderTest {
                 "listeners=grpc://a:1; one of the three is missing; grpc://HOST:PORT",
                 "listeners=grpc://a:1,grpc://b:2,raft://c:3; grpc is listed twice; each once",
                 "listeners=kafka://a:9092; one of the three is missing; grpc://HOST:PORT",
+                "topic.policy.name.pattern=(a; missing closing; RE2",
                 "listeners=plaintext://a:9092; is no grpc://; kafka://HOST:PORT",
                 "advertised.listeners=kafka://a:9092,kafka://b:9093; which are 1; advertised.listeners",
                 "auto.create.topics.enable=maybe; neither true nor false; true or false",

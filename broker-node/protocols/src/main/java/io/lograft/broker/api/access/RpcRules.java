@@ -354,6 +354,7 @@ final class RpcRules {
         users(OperationsServiceGrpc.getAlterBrokerSettingsMethod())
                 .onCluster(ALTER_CONFIGS)
                 .changesMetadata();
+        users(OperationsServiceGrpc.getListPolicyViolationsMethod()).shows(Visible::violations);
         users(OperationsServiceGrpc.getUpgradeMetadataMethod()).onCluster(ALTER);
         // A backup has the hashes of all passwords.
         users(OperationsServiceGrpc.getSaveMetadataMethod()).onCluster(ALTER_ACCESS);

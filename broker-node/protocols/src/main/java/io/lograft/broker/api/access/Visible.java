@@ -13,6 +13,7 @@ import io.lograft.proto.v1.DescribeLoadResponse;
 import io.lograft.proto.v1.DescribeTopicsResponse;
 import io.lograft.proto.v1.GroupDescription;
 import io.lograft.proto.v1.ListGroupsResponse;
+import io.lograft.proto.v1.ListPolicyViolationsResponse;
 import io.lograft.proto.v1.ListTopicsResponse;
 import io.lograft.proto.v1.MemberDescription;
 import io.lograft.proto.v1.OwnedPartition;
@@ -87,6 +88,14 @@ final class Visible {
                 .clearProcesses()
                 .addAllProcesses(
                         only(all.getProcessesList(), process -> caller.may(Operation.DESCRIBE, Resource.CLUSTER)))
+                .build();
+    }
+
+    static ListPolicyViolationsResponse violations(Caller caller, ListPolicyViolationsResponse all) {
+        return all.toBuilder()
+                .clearViolations()
+                .addAllViolations(only(
+                        all.getViolationsList(), one -> caller.may(DESCRIBE_CONFIGS, Resource.topic(one.getTopic()))))
                 .build();
     }
 

@@ -13,6 +13,7 @@ import io.lograft.broker.service.LocalReplicas;
 import io.lograft.broker.service.RuntimeChanges;
 import io.lograft.broker.service.SettingLimits;
 import io.lograft.broker.service.SettingSources;
+import io.lograft.broker.service.policy.PolicyGuard;
 import io.lograft.broker.transport.Callers;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.broker.transport.Responder;
@@ -37,6 +38,8 @@ import io.lograft.proto.v1.DescribeSettingsResponse;
 import io.lograft.proto.v1.LeaderLoad;
 import io.lograft.proto.v1.ListEventsRequest;
 import io.lograft.proto.v1.ListEventsResponse;
+import io.lograft.proto.v1.ListPolicyViolationsRequest;
+import io.lograft.proto.v1.ListPolicyViolationsResponse;
 import io.lograft.proto.v1.ListProblemsRequest;
 import io.lograft.proto.v1.ListProblemsResponse;
 import io.lograft.proto.v1.OperationsServiceGrpc;
@@ -54,7 +57,12 @@ import java.util.function.Supplier;
 /** Serves operators' requests to a running cluster. Safe for use by several threads. */
 public final class OperationsServiceApi extends OperationsServiceGrpc.OperationsServiceImplBase {
     /** The sources that this broker answers from without asking others. */
-    public record Knowledge(ClusterState state, Journal journal, SettingSources settings, LocalReplicas replicas) {}
+    public record Knowledge(
+            ClusterState state,
+            Journal journal,
+            SettingSources settings,
+            LocalReplicas replicas,
+            PolicyGuard policies) {}
 
     private final Knowledge known;
     private final ClusterState state;
@@ -243,5 +251,23 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
                                 .setBackup(ByteString.copyFrom(backup.toBytes()))
                                 .build(),
                         worker));
+    }
+
+    @Override
+    public void listPolicyViolations(
+            ListPolicyViolationsRequest request, StreamObserver<ListPolicyViolationsResponse> client) {
+        Responder.answerLater(client, CompletableFuture.supplyAsync(this::violations, worker));
+    }
+
+    private ListPolicyViolationsResponse violations() {
+        ListPolicyViolationsResponse.Builder response = ListPolicyViolationsResponse.newBuilder();
+        known.policies()
+                .violations(state.image())
+                .forEach((topic, violations) -> violations.forEach(one -> response.addViolationsBuilder()
+                        .setTopic(topic)
+                        .setRule(one.rule())
+                        .setAllowed(one.allowed())
+                        .setFound(one.found())));
+        return response.build();
     }
 }

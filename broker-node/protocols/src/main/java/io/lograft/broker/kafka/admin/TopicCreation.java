@@ -6,6 +6,7 @@ import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.service.CommandBatch;
 import io.lograft.broker.service.TopicChanges;
+import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.control.TopicRules;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
@@ -13,7 +14,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,10 +27,13 @@ public final class TopicCreation {
     /** Other topics are made when their clients ask again. */
     private static final int UNDER_WAY_MAX = 1_000;
 
+    private static final int REPORTED_MAX = 1_000;
+
     private final TopicChanges changes;
     private final RequestBatches batches;
     private final boolean isAutomatic;
     private final Set<String> underWay = ConcurrentHashMap.newKeySet();
+    private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
     /** {@code isAutomatic}: {@code auto.create.topics.enable}. */
     public TopicCreation(TopicChanges changes, RequestBatches batches, boolean isAutomatic) {
@@ -63,7 +69,13 @@ public final class TopicCreation {
                 && caller.delayMs(Quota.Kind.CONTROLLER_MUTATION_RATE) == 0
                 && underWay.add(name)) {
             caller.charge(Quota.Kind.CONTROLLER_MUTATION_RATE, 1);
-            together.create(name, 0, 0, Map.of(), false).whenComplete((reply, failure) -> {
+            CompletableFuture<CommandReply> created = together.create(name, 0, 0, Map.of(), false);
+            // A policy refuses before the batch is sent.
+            if (created.state() == Future.State.SUCCESS && created.resultNow().error() == ErrorCode.POLICY_VIOLATION) {
+                underWay.remove(name);
+                return refusedByPolicy(name, created.resultNow());
+            }
+            created.whenComplete((reply, failure) -> {
                 underWay.remove(name);
                 if (failure != null || (!reply.isOk() && reply.error() != ErrorCode.BUSY)) {
                     LOG.warn(
@@ -74,5 +86,16 @@ public final class TopicCreation {
             });
         }
         return Errors.LEADER_NOT_AVAILABLE;
+    }
+
+    /** Kafka's response has no message, so the log names the rule. A client asks again and again, and is logged once. */
+    private Errors refusedByPolicy(String name, CommandReply refusal) {
+        if (reported.size() >= REPORTED_MAX) {
+            reported.clear();
+        }
+        if (reported.add(name)) {
+            LOG.warn("a topic was not created automatically: {}", refusal.message());
+        }
+        return Errors.POLICY_VIOLATION;
     }
 }

@@ -9,6 +9,7 @@ import io.lograft.broker.kafka.mapping.KafkaFields;
 import io.lograft.broker.service.DeletionGuard;
 import io.lograft.broker.service.SettingLimits;
 import io.lograft.broker.service.TopicChanges;
+import io.lograft.broker.service.policy.PolicyGuard;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
@@ -193,7 +194,12 @@ final class ConfigHandlersTest {
     void aBrokerCanLowerABatchSizeInsteadOfRefusingIt() {
         ClusterFixture cluster = new ClusterFixture();
         TopicChanges changes = new TopicChanges(
-                cluster, TopicDefaults.STANDARD, cluster::image, Map.of(), SettingLimits.OnExcess.LOWER);
+                cluster,
+                TopicDefaults.STANDARD,
+                cluster::image,
+                Map.of(),
+                SettingLimits.OnExcess.LOWER,
+                PolicyGuard.unconfigured());
 
         assertThat(changes.create("events", 1, 1, Map.of("max.message.bytes", "50000000"), false)
                         .join()

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import com.google.protobuf.ByteString;
 import io.lograft.access.Names;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.Identity;
@@ -134,7 +135,7 @@ public final class RestRig {
                 target.getRawPath(),
                 Objects.toString(target.getRawQuery(), ""),
                 headers,
-                body.replace('\'', '"'),
+                ByteString.copyFromUtf8(body.replace('\'', '"')),
                 new WebRequest.Link(here, here, Optional.empty())));
         response.onEnd().run();
         return new Reply(response.status(), response.body());

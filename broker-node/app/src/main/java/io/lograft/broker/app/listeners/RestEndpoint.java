@@ -1,0 +1,79 @@
+package io.lograft.broker.app.listeners;
+
+import io.lograft.broker.api.access.LocalCalls;
+import io.lograft.broker.app.config.BrokerConfig;
+import io.lograft.broker.app.config.HostPort;
+import io.lograft.broker.app.security.NodeSecurity;
+import io.lograft.broker.budget.Pool;
+import io.lograft.broker.concurrent.ThreadPerTask;
+import io.lograft.broker.console.ConsoleAccess;
+import io.lograft.broker.http.HttpPort;
+import io.lograft.broker.http.Routes;
+import io.lograft.broker.rest.RestApi;
+import io.lograft.broker.transport.ConnectionAdmission;
+import io.lograft.broker.usage.ClientKey;
+import java.io.IOException;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The port for records and queues over plain HTTP, with the same TLS as the HTTP port. Opened and closed once. */
+public final class RestEndpoint implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RestEndpoint.class);
+
+    /** An address may use this part of the heap for large bodies, or room for two of the largest if that is more. */
+    private static final int HEAP_PARTS = 50;
+
+    private final BrokerConfig config;
+    private final NodeSecurity security;
+    private final Executor threads;
+    private HttpPort port;
+
+    public RestEndpoint(BrokerConfig config, NodeSecurity security, Consumer<Throwable> fatal) {
+        this.config = config;
+        this.security = security;
+        this.threads = new ThreadPerTask("rest", fatal);
+    }
+
+    /** Does nothing unless the configuration names the listener. */
+    public void open(LocalCalls services) throws PortTakenException {
+        if (config.rest().isEmpty()) {
+            return;
+        }
+        HostPort listener = config.rest().get();
+        ConsoleAccess names = new ConsoleAccess(
+                true,
+                listener.host(),
+                config.network().advertised().host(),
+                config.operations().consoleHosts(),
+                false);
+        RestApi api = new RestApi(
+                security.gatekeeper(),
+                new RestApi.Senders(
+                        request -> security.visitors().withoutCookie(ClientKey.REST, request), names::mayRead),
+                services,
+                security.transport().admission().budgets());
+        Pool bodies = Pool.withShare(
+                Math.max(2L * RestApi.BODY_BYTES_MAX, Runtime.getRuntime().maxMemory() / HEAP_PARTS));
+        try {
+            port = new HttpPort(
+                    security.transport(),
+                    security.tls(),
+                    Endpoints.address(listener),
+                    new Routes().otherwise(api).takingBodiesUpTo(RestApi.BODY_BYTES_MAX, bodies),
+                    threads,
+                    ConnectionAdmission::acceptRest);
+        } catch (IOException taken) {
+            throw new PortTakenException("rest", listener, taken);
+        }
+        LOG.info("records over plain HTTP are served at {}", new HostPort(listener.host(), port.number()));
+    }
+
+    @Override
+    public void close() {
+        if (port != null) {
+            port.close();
+        }
+    }
+}

@@ -1,0 +1,176 @@
+package io.lograft.broker.api.access;
+
+import io.grpc.BindableService;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
+import io.lograft.access.Quota;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.QuotaUsedUpException;
+import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.transport.Callers;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
+import io.lograft.wire.GrpcErrors;
+import io.lograft.wire.RemoteError;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Calls this broker's gRPC services for a client of another front, without a network. Each call passes its method's
+ * {@link RpcRule}, so it has the rights, quotas and audit lines of the same call over gRPC.
+ *
+ * <p>All requests of a call are judged before the service sees the first. So a denial or a quota never cuts a write in
+ * two. Safe for use by several threads.
+ */
+public final class LocalCalls {
+    private static final long LOOK_MS = 50;
+
+    private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
+    private final BooleanSupplier isCutOff;
+
+    public LocalCalls(List<BindableService> services, BooleanSupplier isCutOff) {
+        this.isCutOff = isCutOff;
+        services.stream()
+                .flatMap(service -> service.bindService().getMethods().stream())
+                .forEach(method -> methods.put(method.getMethodDescriptor().getFullMethodName(), method));
+    }
+
+    /**
+     * Blocks until the service has ended the call, and returns its responses. Throws {@link RefusedException} for any
+     * failure, or {@link QuotaUsedUpException}.
+     *
+     * @param hasLeft true once the client is gone, which the service sees as a cancelled context
+     */
+    public <Q, R> List<R> call(
+            Caller caller, MethodDescriptor<Q, R> method, List<Q> requests, BooleanSupplier hasLeft) {
+        RpcRule<Q, R> rule = RpcRules.of(method);
+        admit(caller, method, rule);
+        Exchange<Q, R> exchange = new Exchange<>(method);
+        Judging<R> judging = new Judging<>(caller, exchange::sendMessage);
+        List<Q> judged = requests.stream().map(one -> rule.judge(judging, one)).toList();
+
+        Context.CancellableContext context = Callers.with(Context.ROOT, caller).withCancellation();
+        try (context) {
+            context.run(() -> exchange.run(handlerOf(method), judged, () -> {
+                if (hasLeft.getAsBoolean()) {
+                    context.cancel(null);
+                }
+            }));
+        }
+        if (rule.givesRecords()) {
+            // The call may have waited for longer than its sign-in or its right has lasted.
+            judging.lapse().ifPresent(RefusedException::raise);
+        }
+        return exchange.responses().stream()
+                .map(response -> rule.shown(judging, response))
+                .toList();
+    }
+
+    private <Q, R> void admit(Caller caller, MethodDescriptor<Q, R> method, RpcRule<Q, R> rule) {
+        caller.gatekeeper().lackOfMetadata().ifPresent(RefusedException::raise);
+        if (isCutOff.getAsBoolean() && CutOffCalls.isRefused(method)) {
+            throw new RefusedException(CutOffCalls.FAILURE);
+        }
+        rule.admit(caller);
+        Quota.Kind quota = rule.quotaOfRequests(method);
+        long delayMs = caller.delayMs(quota);
+        if (delayMs > 0) {
+            caller.throttled(delayMs);
+            throw new QuotaUsedUpException(caller.identity(), delayMs);
+        }
+    }
+
+    @SuppressWarnings("unchecked") // The key names the method, and with it its types.
+    private <Q, R> ServerCallHandler<Q, R> handlerOf(MethodDescriptor<Q, R> method) {
+        return ((ServerMethodDefinition<Q, R>) methods.get(method.getFullMethodName())).getServerCallHandler();
+    }
+
+    /** One call as its service sees it. The service may use any thread, and gets its events on the caller's. */
+    private static final class Exchange<Q, R> extends ServerCall<Q, R> {
+        private final MethodDescriptor<Q, R> method;
+        private final Semaphore wanted = new Semaphore(0);
+        private final Queue<R> responses = new ConcurrentLinkedQueue<>();
+        private final CountDownLatch closed = new CountDownLatch(1);
+
+        /** Null unless the call has failed. */
+        private volatile Failure failure;
+
+        private Exchange(MethodDescriptor<Q, R> method) {
+            this.method = method;
+        }
+
+        private void run(ServerCallHandler<Q, R> handler, List<Q> requests, Runnable whileWaiting) {
+            Listener<Q> service = handler.startCall(this, new Metadata());
+            try {
+                for (Q request : requests) {
+                    wanted.acquire();
+                    if (closed.getCount() == 0) {
+                        break;
+                    }
+                    service.onMessage(request);
+                }
+                service.onHalfClose();
+                while (!closed.await(LOOK_MS, TimeUnit.MILLISECONDS)) {
+                    whileWaiting.run();
+                }
+                service.onComplete();
+            } catch (InterruptedException stopped) {
+                Thread.currentThread().interrupt();
+                service.onCancel();
+                failure = new Failure(ErrorCode.UNAVAILABLE, "this broker is stopping");
+            }
+        }
+
+        private Queue<R> responses() {
+            if (failure != null) {
+                throw new RefusedException(failure);
+            }
+            return responses;
+        }
+
+        @Override
+        public void request(int messages) {
+            wanted.release(messages);
+        }
+
+        @Override
+        public void sendHeaders(Metadata headers) {}
+
+        @Override
+        public void sendMessage(R response) {
+            responses.add(response);
+        }
+
+        @Override
+        public void close(Status status, Metadata trailers) {
+            if (!status.isOk()) {
+                RemoteError error = GrpcErrors.of(status.asRuntimeException(trailers));
+                failure = new Failure(error.code(), error.message());
+            }
+            closed.countDown();
+            wanted.release();
+        }
+
+        @Override
+        public boolean isCancelled() {
+            return false;
+        }
+
+        @Override
+        public MethodDescriptor<Q, R> getMethodDescriptor() {
+            return method;
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package io.lograft.broker.rest;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.protobuf.ByteString;
+import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.Header;
+import io.lograft.proto.v1.LogRecord;
+import java.io.IOException;
+import java.util.Base64;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** How keys and values stand in JSON: the embedded formats of version 2 of Confluent's proxy. Pure. */
+enum EmbeddedFormat {
+    /** Keys and values are JSON themselves, and the values of headers are text. */
+    JSON("application/vnd.kafka.json.v2+json"),
+    /** All are Base64. */
+    BINARY("application/vnd.kafka.binary.v2+json");
+
+    private final String mediaType;
+
+    EmbeddedFormat(String mediaType) {
+        this.mediaType = mediaType;
+    }
+
+    String mediaType() {
+        return mediaType;
+    }
+
+    /** Confluent's proxy reads plain {@code application/json} as Base64, and people mean JSON by it. So it is refused. */
+    static EmbeddedFormat ofContent(String contentType) {
+        return namedIn(contentType)
+                .orElseThrow(() -> new RestRefusal(
+                        415,
+                        ErrorCode.INVALID_REQUEST,
+                        "Content-Type must be " + JSON.mediaType + " or " + BINARY.mediaType
+                                + "; to write the body as it is, post it to /topics/TOPIC/records"));
+    }
+
+    static EmbeddedFormat ofAccepted(String accept) {
+        return namedIn(accept).orElse(JSON);
+    }
+
+    private static Optional<EmbeddedFormat> namedIn(String header) {
+        return Stream.of(values())
+                .filter(format -> header.toLowerCase(Locale.ROOT).contains(format.mediaType))
+                .findFirst();
+    }
+
+    void write(JsonGenerator json, LogRecord record) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("topic", record.getTopic());
+        json.writeNumberField("partition", record.getPartition());
+        json.writeNumberField("offset", record.getOffset());
+        json.writeNumberField("timestamp", record.getTimestampMs());
+        writePayload(json, "key", record.hasKey() ? record.getKey() : null);
+        writePayload(json, "value", record.hasValue() ? record.getValue() : null);
+        json.writeArrayFieldStart("headers");
+        for (Header header : record.getHeadersList()) {
+            json.writeStartObject();
+            json.writeStringField("key", header.getKey());
+            writeString(json, "value", header.hasValue() ? header.getValue() : null);
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+        json.writeEndObject();
+    }
+
+    /** What is not JSON comes as a string with its format beside it, so that no record can stop a reader. */
+    private void writePayload(JsonGenerator json, String name, ByteString bytes) throws IOException {
+        boolean isText = this == JSON && bytes != null && bytes.isValidUtf8();
+        if (isText && JsonBodies.isValue(bytes)) {
+            json.writeFieldName(name);
+            json.writeRawValue(bytes.toStringUtf8());
+            return;
+        }
+        writeString(json, name, bytes);
+        if (isText) {
+            json.writeStringField(name + "_format", "text");
+        }
+    }
+
+    private void writeString(JsonGenerator json, String name, ByteString bytes) throws IOException {
+        if (bytes == null) {
+            json.writeNullField(name);
+        } else if (this == JSON && bytes.isValidUtf8()) {
+            json.writeStringField(name, bytes.toStringUtf8());
+        } else {
+            json.writeStringField(name, Base64.getEncoder().encodeToString(bytes.toByteArray()));
+            if (this == JSON) {
+                json.writeStringField(name + "_format", "binary");
+            }
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package io.lograft.broker.rest;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.google.protobuf.ByteString;
+import io.lograft.broker.http.WebResponse;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+
+/** Reads and writes JSON as a stream of tokens, so that a body takes no more memory than its records. Pure. */
+final class JsonBodies {
+    /** Without the detection of other encodings than UTF-8, a parser knows the byte at which each token begins. */
+    private static final JsonFactory FACTORY = JsonFactory.builder()
+            .disable(JsonFactory.Feature.CHARSET_DETECTION)
+            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+            .build();
+
+    private static final ByteString BYTE_ORDER_MARK = ByteString.copyFromUtf8("\uFEFF");
+
+    /** Writes one JSON value. */
+    interface Writing {
+        void write(JsonGenerator json) throws IOException;
+    }
+
+    /** Reads one JSON value, from its first token on. */
+    interface Reading {
+        void read(JsonParser json) throws IOException;
+    }
+
+    private JsonBodies() {}
+
+    static WebResponse response(int status, Writing writing) {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator json = FACTORY.createGenerator(text)) {
+            writing.write(json);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return WebResponse.of(status, "application/json", text.append('\n').toString());
+    }
+
+    /** Editors on Windows begin a file with this mark. */
+    static ByteString withoutMark(ByteString body) {
+        return body.startsWith(BYTE_ORDER_MARK) ? body.substring(BYTE_ORDER_MARK.size()) : body;
+    }
+
+    /** Reads a body that is one JSON object. Throws {@link RestRefusal} with the place of a mistake. */
+    static void readObject(ByteString body, Reading reading) {
+        try (JsonParser json = FACTORY.createParser(body.newInput())) {
+            if (json.nextToken() != JsonToken.START_OBJECT) {
+                throw RestRefusal.invalid("the body is not a JSON object");
+            }
+            reading.read(json);
+            if (json.nextToken() != null) {
+                throw RestRefusal.invalid("the body has more than one JSON value");
+            }
+        } catch (JsonProcessingException malformed) {
+            JsonLocation place = malformed.getLocation();
+            throw RestRefusal.invalid("the body is malformed"
+                    + (place == null ? "" : " at line " + place.getLineNr() + ", column " + place.getColumnNr())
+                    + ": "
+                    + malformed.getOriginalMessage().replaceFirst(" \\((start marker|for \\w+ starting) at .*", ""));
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+    }
+
+    /** True if the bytes are exactly one JSON value. */
+    static boolean isValue(ByteString bytes) {
+        try (JsonParser json = FACTORY.createParser(bytes.newInput())) {
+            return json.nextToken() != null && json.skipChildren().nextToken() == null;
+        } catch (IOException malformed) {
+            return false;
+        }
+    }
+}

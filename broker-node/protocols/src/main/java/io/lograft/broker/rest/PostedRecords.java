@@ -1,0 +1,45 @@
+package io.lograft.broker.rest;
+
+import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.PublishOneRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntConsumer;
+
+/** The records of one request. Tiny records take far more memory than their bytes, so they are counted. For one thread. */
+final class PostedRecords {
+    /** Of records and headers together. */
+    static final int ITEMS_MAX = 50_000;
+
+    static final int HEADERS_MAX = 1_000;
+
+    private static final int ITEM_BYTES = 200;
+
+    private final String topic;
+    private final IntConsumer memory;
+    private final List<PublishOneRequest> records = new ArrayList<>();
+    private int itemCount;
+
+    /** {@code memory} takes so many more bytes, or throws {@link RestRefusal}. */
+    PostedRecords(String topic, IntConsumer memory) {
+        this.topic = topic;
+        this.memory = memory;
+    }
+
+    void add(PublishOneRequest.Builder record) {
+        int items = 1 + record.getRecordBuilder().getHeadersCount();
+        itemCount += items;
+        if (itemCount > ITEMS_MAX) {
+            throw new RestRefusal(
+                    413,
+                    ErrorCode.INVALID_REQUEST,
+                    "a request may have " + ITEMS_MAX + " records and headers together");
+        }
+        memory.accept(items * ITEM_BYTES);
+        records.add(record.setTopic(topic).build());
+    }
+
+    List<PublishOneRequest> all() {
+        return records;
+    }
+}

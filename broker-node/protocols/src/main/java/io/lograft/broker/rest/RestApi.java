@@ -1,0 +1,220 @@
+package io.lograft.broker.rest;
+
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.Gatekeeper;
+import io.lograft.broker.access.Identity;
+import io.lograft.broker.access.QuotaUsedUpException;
+import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.api.access.LocalCalls;
+import io.lograft.broker.budget.Budgets;
+import io.lograft.broker.budget.Limit;
+import io.lograft.broker.budget.Pool;
+import io.lograft.broker.budget.Tenant;
+import io.lograft.broker.http.Routes;
+import io.lograft.broker.http.WebRequest;
+import io.lograft.broker.http.WebResponse;
+import io.lograft.broker.usage.ClientKey;
+import io.lograft.broker.usage.ClientMeter;
+import io.lograft.broker.usage.ClientSoftware;
+import io.lograft.broker.usage.ConnectionMeters;
+import io.lograft.broker.usage.RequestMeters;
+import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.PublishResponse;
+import io.lograft.wire.CallHeaders;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** Serves the {@code rest://} listener: admits a request, counts it, and hands it to its route. Safe for use by several threads. */
+public final class RestApi implements Routes.Handler {
+    public static final int BODY_BYTES_MAX = 8 << 20;
+
+    private final Gatekeeper gatekeeper;
+    private final Senders senders;
+    private final LocalCalls services;
+    private final Budgets budgets;
+
+    /**
+     * What is known about the sender of a request.
+     *
+     * @param identity signs the sender in, or throws {@link RefusedException}
+     * @param isUnderSafeName false if a web page may have pointed its own DNS name at this broker
+     */
+    public record Senders(Function<WebRequest, Identity> identity, Predicate<WebRequest> isUnderSafeName) {}
+
+    public RestApi(Gatekeeper gatekeeper, Senders senders, LocalCalls services, Budgets budgets) {
+        this.gatekeeper = gatekeeper;
+        this.senders = senders;
+        this.services = services;
+        this.budgets = budgets;
+    }
+
+    @Override
+    public WebResponse serve(WebRequest request) {
+        return route(request).with("X-Content-Type-Options", "nosniff").with("Cache-Control", "no-store");
+    }
+
+    private WebResponse route(WebRequest request) {
+        for (ApiRoute route : ApiRoute.values()) {
+            Optional<List<String>> variables = route.match(request.rawPath());
+            if (variables.isEmpty()) {
+                continue;
+            }
+            return route.method().equals(request.isRead() ? "GET" : request.method())
+                    ? counted(route, variables.get(), request)
+                    : new RestRefusal(405, ErrorCode.INVALID_REQUEST, route.path() + " takes only " + route.method())
+                            .response()
+                            .with("Allow", route.method());
+        }
+        return new RestRefusal(404, ErrorCode.INVALID_REQUEST, "there is no such route; /openapi.json lists all")
+                .response();
+    }
+
+    private WebResponse counted(ApiRoute route, List<String> variables, WebRequest request) {
+        long startNs = System.nanoTime();
+        RequestMeters.Kind meters = gatekeeper.requests().ofRest(route.label());
+        meters.arrived();
+        Consumer<RestRefusal> onFailure =
+                refusal -> meters.failed(refusal.code().name());
+        try {
+            checkSender(request);
+            return signedIn(route, variables, request, onFailure);
+        } catch (RestRefusal refusal) {
+            return refused(refusal, onFailure);
+        } catch (RefusedException refused) {
+            return refused(RestRefusal.of(refused.refusal().code(), refused.getMessage()), onFailure);
+        } catch (QuotaUsedUpException usedUp) {
+            return refused(new RestRefusal(429, ErrorCode.BUSY, usedUp.getMessage()), onFailure)
+                    .with("Retry-After", Long.toString(Math.ceilDiv(usedUp.delayMs(), 1_000)));
+        } finally {
+            meters.took(System.nanoTime() - startNs);
+        }
+    }
+
+    private static WebResponse refused(RestRefusal refusal, Consumer<RestRefusal> onFailure) {
+        onFailure.accept(refusal);
+        return refusal.response();
+    }
+
+    /**
+     * Any web page can send requests to the machines that its visitor reaches. A browser names the page in each POST. A
+     * page can read the answer to a GET only under its own name.
+     */
+    private void checkSender(WebRequest request) {
+        if (request.header("Origin").isPresent()
+                || !request.header("Sec-Fetch-Site").orElse("none").equals("none")) {
+            throw new RestRefusal(403, ErrorCode.INVALID_REQUEST, "requests from web pages are refused");
+        }
+        if (request.isRead() && !senders.isUnderSafeName().test(request)) {
+            throw new RestRefusal(
+                    403,
+                    ErrorCode.INVALID_REQUEST,
+                    "a web page could read under this host name; use TLS, or add the name to console.allowed.hosts");
+        }
+    }
+
+    private WebResponse signedIn(
+            ApiRoute route, List<String> variables, WebRequest request, Consumer<RestRefusal> onFailure) {
+        Identity who = senders.identity().apply(request);
+        String clientId = request.header(CallHeaders.CLIENT_ID.name()).orElse("");
+        ConnectionMeters connection = new ConnectionMeters(gatekeeper.clients(), ClientKey.REST, who.host(), 0);
+        try {
+            connection.uses(
+                    ClientSoftware.ofUserAgent(request.header("User-Agent").orElse("")));
+            ClientMeter meter = connection.of(who.name(), clientId);
+            meter.received(request.content().size());
+            RoutedRequest call = new RoutedRequest(
+                    request,
+                    variables,
+                    new RestParameters(route.parameters(), request.query()),
+                    new Caller(gatekeeper, who, clientId, route.label(), false, meter),
+                    services);
+            WebResponse response = withinBudget(route, call, onFailure);
+            meter.sent(response.body().length());
+            return response;
+        } finally {
+            connection.close();
+        }
+    }
+
+    /** Counts the response until it is sent. Only a read is refused afterwards, as any other request has made its change. */
+    private WebResponse withinBudget(ApiRoute route, RoutedRequest call, Consumer<RestRefusal> onFailure) {
+        Tenant tenant = Tenant.of(call.caller().identity());
+        Pool.Lease unread = budgets.responses().lease(tenant);
+        try {
+            if (unread.hasRoom(0)) {
+                WebResponse response = answer(route, call, onFailure);
+                unread.take(response.body().length());
+                if (!call.request().isRead() || unread.hasRoom(0)) {
+                    return new WebResponse(response.status(), response.headers(), response.body(), unread::close);
+                }
+            }
+            throw busy(Limit.RESPONSE_MEMORY, tenant + " leaves too many responses unread");
+        } catch (RuntimeException refused) {
+            unread.close();
+            throw refused;
+        }
+    }
+
+    private WebResponse answer(ApiRoute route, RoutedRequest call, Consumer<RestRefusal> onFailure) {
+        WebRequest request = call.request();
+        if (!request.header("Content-Encoding").orElse("identity").equalsIgnoreCase("identity")) {
+            throw new RestRefusal(415, ErrorCode.UNSUPPORTED_COMPRESSION, "a body must not have a Content-Encoding");
+        }
+        return switch (route) {
+            case DESCRIBE_API -> WebResponse.of(200, "application/json", openApi());
+            case LIST_TOPICS -> RestReads.topics(call);
+            case WRITE_BATCH -> {
+                EmbeddedFormat format =
+                        EmbeddedFormat.ofContent(request.header("Content-Type").orElse(""));
+                yield write(call, records -> BatchBody.read(request.content(), format, records), onFailure);
+            }
+            case WRITE_BODY ->
+                write(call, records -> PlainBody.read(request.content(), call.parameters(), records), onFailure);
+            case READ -> RestReads.records(call);
+            case RECEIVE -> RestQueues.receive(call);
+            case SETTLE -> RestQueues.settle(call);
+        };
+    }
+
+    /** The whole body is read before its first record is written, so a malformed one writes nothing. */
+    private WebResponse write(RoutedRequest call, Consumer<PostedRecords> reading, Consumer<RestRefusal> onFailure) {
+        RestWrites writes = RestWrites.of(call.parameters());
+        Tenant tenant = Tenant.of(call.caller().identity());
+        try (Pool.Lease memory = budgets.queuedRequests().lease(tenant)) {
+            PostedRecords records = new PostedRecords(call.name(), bytes -> {
+                if (!memory.tryTake(bytes)) {
+                    throw busy(Limit.QUEUED_REQUESTS, "too many requests of " + tenant + " wait at this broker");
+                }
+            });
+            long startNs = System.nanoTime();
+            try {
+                reading.accept(records);
+            } finally {
+                call.caller().chargeTime(System.nanoTime() - startNs);
+            }
+            List<PublishResponse> results = writes.write(call, records.all());
+            Optional<RestRefusal> failure = RestWrites.failureOf(results);
+            failure.ifPresent(onFailure);
+            return writes.response(results, failure);
+        }
+    }
+
+    private RestRefusal busy(Limit limit, String why) {
+        return RestRefusal.of(ErrorCode.BUSY, budgets.refusals().refuse(limit, why));
+    }
+
+    static String openApi() {
+        try (InputStream file = RestApi.class.getResourceAsStream("openapi.json")) {
+            return new String(file.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.lograft.broker.rest;
+
+import io.lograft.broker.http.WebResponse;
+import io.lograft.proto.v1.LogServiceGrpc;
+import io.lograft.proto.v1.ReceiveOneRequest;
+import io.lograft.proto.v1.ReceiveOneResponse;
+import io.lograft.proto.v1.SettleOneRequest;
+import io.lograft.proto.v1.WorkAction;
+
+/** The routes of queues. The receipt has all the state, so a worker may settle at any broker. */
+final class RestQueues {
+    private static final WebResponse NO_CONTENT = WebResponse.of(204, "application/json", "");
+
+    private RestQueues() {}
+
+    static WebResponse receive(RoutedRequest call) {
+        RestParameters given = call.parameters();
+        given.addFieldsOf(call.request().content());
+        ReceiveOneRequest.Builder request = ReceiveOneRequest.newBuilder()
+                .setQueue(call.name())
+                .setMaxWaitMs(given.number("timeout", 1, RestReads.WAIT_MS_MAX)
+                        .orElse(0L)
+                        .intValue());
+        given.all("topic").forEach(topic -> request.addTopics(topic.toStringUtf8()));
+        ReceiveOneResponse received = call.ask(LogServiceGrpc.getReceiveOneMethod(), request.build());
+        if (!received.hasRecord()) {
+            return NO_CONTENT;
+        }
+        return JsonBodies.response(200, json -> {
+            json.writeStartObject();
+            json.writeStringField("receipt", received.getReceipt());
+            json.writeNumberField("attempt", received.getAttempt());
+            json.writeFieldName("record");
+            call.acceptedFormat().write(json, received.getRecord());
+            json.writeEndObject();
+        });
+    }
+
+    static WebResponse settle(RoutedRequest call) {
+        RestParameters given = call.parameters();
+        given.addFieldsOf(call.request().content());
+        SettleOneRequest.Builder request = SettleOneRequest.newBuilder()
+                .setQueue(call.name())
+                .setReceipt(given.text("receipt").orElseThrow(() -> RestParameters.missing("receipt")))
+                .setAction(action(given.text("action").orElse("")))
+                .setReason(given.text("reason").orElse(""));
+        given.number("pause_ms", 0, Long.MAX_VALUE).ifPresent(request::setPauseMs);
+        call.ask(LogServiceGrpc.getSettleOneMethod(), request.build());
+        return WebResponse.of(200, "application/json", "{}\n");
+    }
+
+    private static WorkAction action(String word) {
+        return switch (word) {
+            case "ack" -> WorkAction.WORK_ACTION_ACK;
+            case "retry" -> WorkAction.WORK_ACTION_RETRY;
+            case "reject" -> WorkAction.WORK_ACTION_REJECT;
+            case "renew" -> WorkAction.WORK_ACTION_RENEW;
+            case "release" -> WorkAction.WORK_ACTION_UNTRIED;
+            default -> throw RestRefusal.invalid("action must be ack, retry, reject, renew or release");
+        };
+    }
+}

@@ -1,0 +1,116 @@
+package io.lograft.broker.rest;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.lograft.broker.http.WebResponse;
+import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.LogServiceGrpc;
+import io.lograft.proto.v1.PublishBatchRequest;
+import io.lograft.proto.v1.PublishOneRequest;
+import io.lograft.proto.v1.PublishResponse;
+import io.lograft.record.NamedProducerId;
+import io.lograft.wire.ErrorCodes;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Writes the records of a request by one PublishBatch stream.
+ *
+ * @param producer empty for none
+ * @param firstSequence 0 without a producer
+ */
+record RestWrites(String producer, long firstSequence) {
+    /** The most that one message of the stream may have. */
+    private static final int BATCH_RECORDS = 1_000;
+
+    /** The memory that waits at the broker is counted by message, so one must not have the whole of a large body. */
+    private static final int BATCH_BYTES = 1 << 20;
+
+    static RestWrites of(RestParameters parameters) {
+        String producer = parameters.text("producer").orElse("");
+        Optional<Long> sequence =
+                parameters.number("sequence", 1, NamedProducerId.SEQUENCE_MAX - PostedRecords.ITEMS_MAX);
+        if (producer.isEmpty() == sequence.isPresent()) {
+            throw RestRefusal.invalid("producer and sequence must be given together");
+        }
+        return new RestWrites(producer, sequence.orElse(0L));
+    }
+
+    /** The result of each record, in their order. */
+    List<PublishResponse> write(RoutedRequest call, List<PublishOneRequest> records) {
+        if (records.isEmpty()) {
+            throw RestRefusal.invalid("the body has no records");
+        }
+        return call.stream(LogServiceGrpc.getPublishBatchMethod(), batches(records)).stream()
+                .flatMap(batch -> batch.getResultsList().stream())
+                .toList();
+    }
+
+    private List<PublishBatchRequest> batches(List<PublishOneRequest> records) {
+        List<PublishBatchRequest> batches = new ArrayList<>();
+        for (int next = 0; next < records.size(); ) {
+            PublishBatchRequest.Builder batch = PublishBatchRequest.newBuilder()
+                    .setProducerName(producer)
+                    .setFirstSequence(producer.isEmpty() ? 0 : firstSequence + next);
+            int bytes = 0;
+            while (next < records.size() && batch.getRecordsCount() < BATCH_RECORDS && bytes < BATCH_BYTES) {
+                bytes += records.get(next).getSerializedSize();
+                batch.addRecords(records.get(next++));
+            }
+            batches.add(batch.build());
+        }
+        return batches;
+    }
+
+    /** The failure that gives the request its status. One that a retry may mend comes first, or that record would be lost. */
+    static Optional<RestRefusal> failureOf(List<PublishResponse> results) {
+        return results.stream()
+                .filter(PublishResponse::hasFailure)
+                .map(RestWrites::refusal)
+                .max(Comparator.comparing(refusal -> refusal.status() == 503));
+    }
+
+    private static RestRefusal refusal(PublishResponse failed) {
+        ErrorCode code = ErrorCodes.fromProto(failed.getFailure().getCode());
+        return RestRefusal.of(code, failed.getFailure().getMessage());
+    }
+
+    /** Has status 200 only if every record is committed. Otherwise it lists those that are, if there are any. */
+    WebResponse response(List<PublishResponse> results, Optional<RestRefusal> failure) {
+        if (results.stream().allMatch(PublishResponse::hasFailure)) {
+            return failure.orElseThrow().response();
+        }
+        return JsonBodies.response(failure.map(RestRefusal::status).orElse(200), json -> {
+            json.writeStartObject();
+            if (failure.isPresent()) {
+                failure.get().writeFields(json);
+            } else if (!producer.isEmpty()) {
+                json.writeNumberField("next_sequence", firstSequence + results.size());
+            }
+            json.writeArrayFieldStart("offsets");
+            for (PublishResponse result : results) {
+                write(json, result);
+            }
+            json.writeEndArray();
+            json.writeEndObject();
+        });
+    }
+
+    private static void write(JsonGenerator json, PublishResponse result) throws IOException {
+        json.writeStartObject();
+        if (result.hasFailure()) {
+            json.writeNullField("partition");
+            json.writeNullField("offset");
+            refusal(result).writeCode(json);
+        } else {
+            json.writeNumberField("partition", result.getPartition());
+            json.writeNumberField("offset", result.getOffset());
+            if (result.getDuplicate()) {
+                json.writeBooleanField("duplicate", true);
+            }
+        }
+        json.writeEndObject();
+    }
+}

@@ -1,0 +1,384 @@
+package io.lograft.broker.rest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.protobuf.ByteString;
+import io.lograft.broker.access.Gatekeeper;
+import io.lograft.broker.access.Identity;
+import io.lograft.broker.access.SecurityMode;
+import io.lograft.broker.api.access.LocalCalls;
+import io.lograft.broker.budget.Budgets;
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.http.WebRequest;
+import io.lograft.broker.http.WebResponse;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.proto.v1.LogRecord;
+import io.lograft.proto.v1.PublishBatchRequest;
+import io.lograft.proto.v1.ReceiveOneRequest;
+import io.lograft.proto.v1.SettleOneRequest;
+import io.lograft.proto.v1.WorkAction;
+import java.net.InetAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The routes before a scripted simple API. Every response is also compared with the OpenAPI file. */
+final class RestRequestsTest {
+    private static final String JSON = "Content-Type: " + EmbeddedFormat.JSON.mediaType();
+    private static final String BINARY = "Content-Type: " + EmbeddedFormat.BINARY.mediaType();
+    private static final String READ = "GET /topics/t/partitions/0/records?offset=0";
+
+    private final ClusterImage image = ClusterImage.empty().apply(1, List.of());
+    private final Gatekeeper gatekeeper =
+            new Gatekeeper(SecurityMode.OPEN, Set.of(), () -> image, line -> {}, Clock.SYSTEM);
+    private final Budgets budgets = Budgets.ofHeap(256 << 20);
+    private final ScriptedLog log = new ScriptedLog();
+    private boolean isCutOff;
+    private boolean hasLeft;
+    private final RestApi api = new RestApi(
+            gatekeeper,
+            new RestApi.Senders(
+                    request -> Identity.anonymous("127.0.0.1"),
+                    request -> request.header("Host").isEmpty()),
+            new LocalCalls(List.of(log), () -> isCutOff),
+            budgets);
+
+    @AfterEach
+    void noMemoryStaysTaken() {
+        assertThat(budgets.responses().held()).isZero();
+        assertThat(budgets.queuedRequests().held()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{ 'a' : [1.10, 1e400, null] }",
+                "12345678901234567890123",
+                "-0.50",
+                "'ü\\n😀'",
+                "true",
+                "[]",
+                "''"
+            })
+    void jsonIsStoredByteForByte(String value) {
+        // The parser reads the body in pieces, so the value is also tried across the end of the first.
+        for (int padding : new int[] {0, 7_960, 7_970, 7_975}) {
+            String body = "\uFEFF{'records':[" + " ".repeat(padding) + "{'key': " + value + ",'value':" + value + "}]}";
+
+            assertThat(ask("POST /topics/t", body, JSON).status()).isEqualTo(200);
+            assertThat(log.records.getLast().getValue().toStringUtf8()).isEqualTo(quoted(value));
+            assertThat(log.records.getLast().getKey().toStringUtf8()).isEqualTo(quoted(value));
+        }
+        assertThat(ask(READ, "").body()).contains(quoted("'value':" + value + ",'headers'"));
+    }
+
+    @Test
+    void nullIsATombstoneAndSchemasMayBeNull() {
+        ask("POST /topics/t", "{'value_schema':null,'records':[{'key':'k','value':null,'partition':null}]}", JSON);
+
+        assertThat(log.records).singleElement().matches(record -> record.hasKey() && !record.hasValue());
+    }
+
+    @Test
+    void bytesThatAreNotJsonComeBackAsTextOrBase64() {
+        ask("POST /topics/t/records?key=%FF&header=a=b+c&header=raw=%FE&timestamp=5", "1 2");
+
+        assertThat(ask(READ, "").body())
+                .isEqualTo(quoted(
+                        "[{'topic':'t','partition':0,'offset':0,'timestamp':5,'key':'/w==','key_format':'binary',"
+                                + "'value':'1 2','value_format':'text','headers':[{'key':'a','value':'b c'},"
+                                + "{'key':'raw','value':'/g==','value_format':'binary'}]}]\n"));
+        assertThat(ask(READ, "", "Accept: " + EmbeddedFormat.BINARY.mediaType()).body())
+                .contains(quoted("'key':'/w==','value':'MSAy'"));
+    }
+
+    @Test
+    void eachLineIsARecordWhateverItsEnding() {
+        ask("POST /topics/t/records?split=lines", "\uFEFFa\r\n\nb\nlast");
+
+        assertThat(log.records).map(record -> record.getValue().toStringUtf8()).containsExactly("a", "", "b", "last");
+    }
+
+    @Test
+    void sequencesContinueAcrossTheMessagesOfALargeRequest() {
+        WebResponse response =
+                ask("POST /topics/t/records?split=lines&producer=p&sequence=7&key=again", "x\n".repeat(2_500));
+
+        assertThat(response.body()).startsWith(quoted("{'next_sequence':2507,")).contains(quoted("'duplicate':true"));
+        assertThat(log.requests)
+                .map(request -> ((PublishBatchRequest) request).getFirstSequence())
+                .containsExactly(7L, 1_007L, 2_007L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "fine, RECORD_TOO_LARGE, 413",
+        "fine, UNKNOWN_PARTITION, 404",
+        "RECORD_TOO_LARGE, NOT_ENOUGH_REPLICAS, 503",
+        "REQUEST_TIMED_OUT, INVALID_REQUEST, 503",
+        "TOPIC_AUTHORIZATION_FAILED, TOPIC_AUTHORIZATION_FAILED, 403"
+    })
+    void oneFailedRecordFailsTheRequest(String first, String second, int status) {
+        WebResponse response =
+                ask("POST /topics/t", "{'records':[{'key':'" + first + "'},{'key':'" + second + "'}]}", JSON);
+
+        assertThat(response.status()).isEqualTo(status);
+        assertThat(response.body().contains(quoted("'offset':0"))).isEqualTo(first.equals("fine"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            ``                                           | not a JSON object
+            [{'value':1}]                                | not a JSON object
+            {}                                           | no records
+            {'records':[]}                               | no records
+            {'records':{}}                               | /records is not an array
+            {'records':[{'value':1},2]}                  | /records/1 is not an object
+            {'records':[{'value':1},{'vaule':1}]}        | /records/1/vaule is an unknown field
+            {'records':[{'value':1}],'value_schema':'x'} | /value_schema is an unknown field
+            {'records':[{'value':1},{'partition':-1}]}   | /records/1/partition is not in 0..
+            {'records':[{'timestamp':99999999999999999999}]} | /records/0/timestamp is not in 0..
+            {'records':[{'partition':'0'}]}              | /records/0/partition is not a whole number
+            {'records':[{'headers':[{'value':'v'}]}]}    | /records/0/headers/0 has no key
+            {'records':[{'value':1},{'value':{'a':}}]}   | malformed at line 1, column
+            {'records':[{'value':1}                      | malformed at line 1, column
+            {'records':[{'value':1}]}{}                  | more than one JSON value
+            """)
+    void aMalformedBodyNamesItsMistakeAndWritesNothing(String body, String cause) {
+        assertRefused(ask("POST /topics/t", body, JSON), 400, cause);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            POST /topics/t/records?kye=1                            | 400 | unknown parameter
+            POST /topics/t/records?key=1&key=2                      | 400 | more than once
+            POST /topics/t/records?producer=p                       | 400 | together
+            POST /topics/t/records?sequence=1                       | 400 | together
+            POST /topics/t/records?producer=p&sequence=0            | 400 | from 1
+            POST /topics/t/records?header=a                         | 400 | KEY=VALUE
+            POST /topics/t/records?split=words                      | 400 | lines or none
+            POST /topics/t                                          | 415 | Content-Type must be
+            GET /topics/t/partitions/0/records                      | 400 | offset is missing
+            GET /topics/t/partitions/x/records?offset=0             | 400 | partition is
+            GET /topics/t/partitions/0/records?offset=0&timeout=1h  | 400 | from 0 to 30000
+            POST /queues/q/settle?action=ack                        | 400 | receipt is missing
+            POST /queues/q/settle?receipt=r                         | 400 | action must be
+            GET /queues/q/receive                                   | 405 | only POST
+            POST /consumers/g                                       | 404 | no such route
+            """)
+    void aWrongRequestNamesItsMistake(String line, int status, String cause) {
+        assertRefused(ask(line, ""), status, cause);
+    }
+
+    @Test
+    void whatIsBeyondALimitOrEncodedIsRefused() {
+        String headers = "{'key':'k'},".repeat(PostedRecords.HEADERS_MAX) + "{'key':'k'}";
+        String lines = "POST /topics/t/records?split=lines";
+
+        assertRefused(
+                ask("POST /topics/t", "{'records':[{'value':'@'}]}", BINARY), 400, "/records/0/value is not Base64");
+        assertRefused(ask("POST /topics/t", "{'records':[{'headers':[" + headers + "]}]}", JSON), 400, "1000 headers");
+        assertRefused(ask("POST /topics/t", "{'records':[{'value':" + "[".repeat(5_000), JSON), 400, "nesting depth");
+        assertRefused(ask(lines, "\n".repeat(PostedRecords.ITEMS_MAX + 1)), 413, "50000 records");
+        assertRefused(ask(lines + "&key=" + "k".repeat(10_000), "\n".repeat(1_000)), 413, "keys and headers");
+        assertRefused(ask(lines, "x", "Content-Encoding: gzip"), 415, "Content-Encoding");
+    }
+
+    @Test
+    void aDamagedBodyIsWrittenWholeOrRefused() {
+        byte[] good = quoted(
+                        "{'records':[{'key':'ü','value':{'a':[1,2]},'headers':[{'key':'h','value':'v'}]},{'value':2}]}")
+                .getBytes(StandardCharsets.UTF_8);
+        Random random = new Random(1);
+        for (int round = 0; round < 2_000; round++) {
+            byte[] body = good.clone();
+            body[random.nextInt(body.length)] = (byte) random.nextInt();
+            log.records.clear();
+
+            int status = ask("POST /topics/t", ByteString.copyFrom(body), JSON).status();
+
+            assertThat(status + " " + log.records.size()).as("round %d", round).isIn("200 2", "400 0");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Origin: https://example.com",
+                "Origin: null",
+                "Sec-Fetch-Site: cross-site",
+                "Sec-Fetch-Site: same-site"
+            })
+    void aWebPageReachesNoRoute(String header) {
+        for (ApiRoute route : ApiRoute.values()) {
+            assertRefused(
+                    ask(route.method() + " " + route.path().replaceAll("\\{\\w+}", "0"), "", header), 403, "web pages");
+        }
+    }
+
+    @Test
+    void nothingIsReadUnderANameThatAPageMayOwn() {
+        assertRefused(ask(READ, "", "Host: example.com"), 403, "console.allowed.hosts");
+    }
+
+    @Test
+    void aBrokerThatIsCutOffSendsItsClientsAway() {
+        isCutOff = true;
+
+        assertRefused(ask("POST /topics/t/records", "x"), 503, "use another broker");
+    }
+
+    @Test
+    void aReadHasAtLeastOneRecordAndKeepsToItsBytes() {
+        ask("POST /topics/t/records?split=lines", ("x".repeat(100) + "\n").repeat(5));
+
+        assertThat(ask(READ + "&max_bytes=1", "").body()).containsOnlyOnce("offset");
+        assertThat(ask(READ + "&max_bytes=250", "").body())
+                .contains("\"offset\":1")
+                .doesNotContain("\"offset\":2");
+        assertThat(ask(READ, "").headers()).containsEntry("Lograft-High-Watermark", "5");
+    }
+
+    @Test
+    void aQueueTakesItsParametersFromTheQueryOrTheBody() {
+        assertThat(ask("POST /queues/a%2Fb+c/receive?timeout=9", "{'topic':['t','u']}")
+                        .status())
+                .isEqualTo(204);
+        log.records.add(LogRecord.getDefaultInstance());
+        assertThat(ask("POST /queues/q/receive", "").body()).startsWith(quoted("{'receipt':'held','attempt':1,"));
+        assertThat(ask("POST /queues/q/settle?action=retry", "{'receipt':'held','pause_ms':5}")
+                        .status())
+                .isEqualTo(200);
+        assertThat(ask("POST /queues/q/settle?action=ack&receipt=old", "").status())
+                .isEqualTo(409);
+
+        assertThat(log.requests)
+                .contains(
+                        ReceiveOneRequest.newBuilder()
+                                .setQueue("a/b+c")
+                                .addTopics("t")
+                                .addTopics("u")
+                                .setMaxWaitMs(9)
+                                .build(),
+                        SettleOneRequest.newBuilder()
+                                .setQueue("q")
+                                .setReceipt("held")
+                                .setAction(WorkAction.WORK_ACTION_RETRY)
+                                .setPauseMs(5)
+                                .build());
+    }
+
+    /** The simple API then releases the record, which would otherwise wait for its lease to end. */
+    @Test
+    @Timeout(60)
+    void aWorkerThatLeavesCancelsItsCall() {
+        hasLeft = true;
+
+        assertThat(ask("POST /queues/endless/receive", "").status()).isEqualTo(204);
+    }
+
+    @Test
+    void requestsAndTheirFailuresAreCounted() {
+        ask("POST /topics/t/records", "x");
+        ask("POST /topics/t/records?key=DISK_FULL", "x");
+
+        assertThat(gatekeeper.requests().metrics())
+                .contains(
+                        "{protocol=\"rest\",request=\"WriteBody\"} 2", "request=\"WriteBody\",error=\"DISK_FULL\"} 1");
+    }
+
+    @Test
+    void theOpenApiFileIsServedAndHasTheRoutesAndLimits() {
+        assertThat(ask("GET /openapi.json", "").body())
+                .contains(RestApi.BODY_BYTES_MAX + " bytes", PostedRecords.ITEMS_MAX + " records");
+        assertThat(OpenApiFile.child(OpenApiFile.ROOT, "paths").entrySet().stream()
+                        .flatMap(path -> path.getValue().getAsJsonObject().keySet().stream()
+                                .map(method -> method.toUpperCase(Locale.ROOT) + " " + path.getKey())))
+                .containsExactlyElementsOf(Stream.of(ApiRoute.values())
+                        .map(route -> route.method() + " " + route.path())
+                        .toList());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theOpenApiFileHasTheParametersOfEachRoute(ApiRoute route) {
+        JsonObject operation = OpenApiFile.operation(route);
+        List<JsonElement> parameters = operation.has("parameters")
+                ? operation.getAsJsonArray("parameters").asList()
+                : List.of();
+
+        assertThat(operation.get("operationId").getAsString()).isEqualTo(route.label());
+        assertThat(parameters.stream()
+                        .map(OpenApiFile::child)
+                        .filter(parameter -> parameter.get("in").getAsString().equals("query"))
+                        .map(parameter -> parameter.get("name").getAsString()))
+                .containsExactlyInAnyOrderElementsOf(route.parameters());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theExamplesOfTheOpenApiFileAreWritten(EmbeddedFormat format) {
+        JsonObject content = OpenApiFile.child(
+                OpenApiFile.operation(ApiRoute.WRITE_BATCH), "requestBody", "content", format.mediaType());
+
+        OpenApiFile.assertFits(OpenApiFile.child(content, "schema"), content.get("example"));
+        assertThat(ask("POST /topics/t", content.get("example").toString(), "Content-Type: " + format.mediaType())
+                        .status())
+                .isEqualTo(200);
+    }
+
+    private void assertRefused(WebResponse response, int status, String cause) {
+        assertThat(response.body()).contains(cause);
+        assertThat(response.status()).isEqualTo(status);
+        assertThat(log.requests).isEmpty();
+    }
+
+    private static String quoted(String text) {
+        return text.replace('\'', '"');
+    }
+
+    private WebResponse ask(String line, String body, String... headers) {
+        return ask(line, ByteString.copyFromUtf8(quoted(body)), headers);
+    }
+
+    private WebResponse ask(String line, ByteString body, String... headers) {
+        String method = line.substring(0, line.indexOf(' '));
+        URI target = URI.create(line.substring(line.indexOf(' ') + 1));
+        Map<String, List<String>> byName = new HashMap<>();
+        for (String header : headers) {
+            String[] parts = header.split(": ", 2);
+            byName.put(parts[0].toLowerCase(Locale.ROOT), List.of(parts[1]));
+        }
+        InetAddress here = InetAddress.getLoopbackAddress();
+        WebResponse response = api.serve(new WebRequest(
+                method,
+                target.getPath(),
+                target.getRawPath(),
+                Objects.toString(target.getRawQuery(), ""),
+                byName,
+                body,
+                new WebRequest.Link(here, here, Optional.empty(), () -> hasLeft)));
+        response.onEnd().run();
+        Stream.of(ApiRoute.values())
+                .filter(route -> route.match(target.getRawPath()).isPresent())
+                .forEach(route -> OpenApiFile.assertDescribes(route, response));
+        return response;
+    }
+}

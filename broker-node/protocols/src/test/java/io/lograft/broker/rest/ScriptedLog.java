@@ -1,0 +1,106 @@
+package io.lograft.broker.rest;
+
+import com.google.protobuf.Message;
+import io.grpc.Context;
+import io.grpc.stub.StreamObserver;
+import io.lograft.broker.transport.Responder;
+import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.FetchOneRequest;
+import io.lograft.proto.v1.FetchOneResponse;
+import io.lograft.proto.v1.LogRecord;
+import io.lograft.proto.v1.LogServiceGrpc;
+import io.lograft.proto.v1.PublishBatchRequest;
+import io.lograft.proto.v1.PublishBatchResponse;
+import io.lograft.proto.v1.PublishOneRequest;
+import io.lograft.proto.v1.ReceiveOneRequest;
+import io.lograft.proto.v1.ReceiveOneResponse;
+import io.lograft.proto.v1.SettleOneRequest;
+import io.lograft.proto.v1.SettleOneResponse;
+import io.lograft.wire.ErrorCodes;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The simple API with one partition in memory. A record whose key is the name of an error fails with that error. */
+final class ScriptedLog extends LogServiceGrpc.LogServiceImplBase {
+    final List<Message> requests = new ArrayList<>();
+    final List<LogRecord> records = new ArrayList<>();
+
+    @Override
+    public StreamObserver<PublishBatchRequest> publishBatch(StreamObserver<PublishBatchResponse> client) {
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(PublishBatchRequest batch) {
+                requests.add(batch);
+                PublishBatchResponse.Builder response = PublishBatchResponse.newBuilder();
+                batch.getRecordsList().forEach(record -> append(record, response));
+                client.onNext(response.build());
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                throw new AssertionError(failure);
+            }
+
+            @Override
+            public void onCompleted() {
+                client.onCompleted();
+            }
+        };
+    }
+
+    private void append(PublishOneRequest request, PublishBatchResponse.Builder response) {
+        String key = request.getRecord().getKey().toStringUtf8().replace("\"", "");
+        if (key.matches("[A-Z]+_[A-Z_]+")) {
+            response.addResultsBuilder().setFailure(ErrorCodes.failure(ErrorCode.valueOf(key), "planted"));
+            return;
+        }
+        response.addResultsBuilder().setOffset(records.size()).setDuplicate(key.equals("again"));
+        LogRecord.Builder record = LogRecord.newBuilder()
+                .setTopic(request.getTopic())
+                .setOffset(records.size())
+                .setTimestampMs(request.getRecord().getTimestampMs())
+                .addAllHeaders(request.getRecord().getHeadersList());
+        if (request.getRecord().hasKey()) {
+            record.setKey(request.getRecord().getKey());
+        }
+        if (request.getRecord().hasValue()) {
+            record.setValue(request.getRecord().getValue());
+        }
+        records.add(record.build());
+    }
+
+    @Override
+    public void fetchOne(FetchOneRequest request, StreamObserver<FetchOneResponse> client) {
+        requests.add(request);
+        Responder.answer(
+                client,
+                FetchOneResponse.newBuilder()
+                        .addAllRecords(records.subList((int) request.getOffset(), records.size()))
+                        .setHighWatermark(records.size())
+                        .build());
+    }
+
+    @Override
+    public void receiveOne(ReceiveOneRequest request, StreamObserver<ReceiveOneResponse> client) {
+        requests.add(request);
+        ReceiveOneResponse.Builder response = ReceiveOneResponse.newBuilder();
+        if (request.getQueue().equals("endless")) {
+            Context.current().addListener(cancelled -> Responder.answer(client, response.build()), Runnable::run);
+            return;
+        }
+        if (!records.isEmpty()) {
+            response.setRecord(records.getFirst()).setAttempt(1).setReceipt("held");
+        }
+        Responder.answer(client, response.build());
+    }
+
+    @Override
+    public void settleOne(SettleOneRequest request, StreamObserver<SettleOneResponse> client) {
+        requests.add(request);
+        if (request.getReceipt().equals("held")) {
+            Responder.answer(client, SettleOneResponse.getDefaultInstance());
+        } else {
+            Responder.refuse(client, ErrorCode.LEASE_LOST, "planted");
+        }
+    }
+}

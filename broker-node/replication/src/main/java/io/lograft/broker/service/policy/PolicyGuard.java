@@ -1,0 +1,197 @@
+package io.lograft.broker.service.policy;
+
+import io.lograft.broker.service.policy.TopicPolicy.Violation;
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.control.RuntimeSettings;
+import io.lograft.metadata.control.TopicRules;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.placement.TopicPlacement;
+import io.lograft.metadata.setting.Setting;
+import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import java.util.HashMap;
+import java.util.IntSummaryStatistics;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Applies the {@link TopicPolicy} to clients' changes, and finds the topics that break it. Of an existing topic it judges
+ * only what changes, so such a topic keeps working. Safe for use by several threads.
+ */
+public final class PolicyGuard {
+    /** The prefix of the settings whose value -2 stands for that of the setting without the prefix. */
+    private static final String LOCAL = "local.";
+
+    private final BrokerId self;
+    private final Function<Setting<?>, Optional<String>> configured;
+    private volatile TopicPolicy last = new TopicPolicy(Map.of());
+
+    /** {@code configured}: the plain value that this broker was started with. */
+    public PolicyGuard(BrokerId self, Function<Setting<?>, Optional<String>> configured) {
+        this.self = self;
+        this.configured = configured;
+    }
+
+    /** For a broker whose file has no settings. */
+    public static PolicyGuard unconfigured() {
+        return new PolicyGuard(new BrokerId(0), setting -> Optional.empty());
+    }
+
+    /** The refusal of a command that creates or changes a topic. What is wrong in any cluster is left to the quorum. */
+    public Optional<CommandReply> refusal(ClusterImage image, MetadataCommand command) {
+        return switch (command) {
+            case MetadataCommand.CreateTopic create ->
+                ofCreation(image, create, policy -> shape(image, create, policy));
+            case MetadataCommand.PlaceTopic place ->
+                ofCreation(
+                        image,
+                        place.topic(),
+                        policy -> shape(place.replicas().stream().map(List::size), policy));
+            case MetadataCommand.AddPartitions add ->
+                image.topic(add.name())
+                        .filter(topic ->
+                                add.partitionCount() > topic.partitions().size())
+                        .flatMap(topic -> ofChange(image, topic, policy -> policy.ofGrowth(add.partitionCount())));
+            case MetadataCommand.PlacePartitions place -> refusal(image, place.partitions());
+            case MetadataCommand.AlterTopic alter ->
+                image.topic(alter.name())
+                        .filter(topic -> areValid(image, alter.set()))
+                        .flatMap(topic -> ofChange(image, topic, policy -> altered(image, topic, alter, policy)));
+            default -> Optional.empty();
+        };
+    }
+
+    /** The refusal of a reassignment to so many replicas. With none, it cancels a move. */
+    public Optional<CommandReply> refusalToReassign(ClusterImage image, TopicImage topic, int partition, int count) {
+        return topic.partition(partition)
+                .filter(any -> count > 0)
+                .flatMap(present ->
+                        ofChange(image, topic, policy -> policy.ofReassignment(present.wantedReplicaCount(), count)));
+    }
+
+    /** The topics that break a rule, by name. */
+    public SortedMap<String, List<Violation>> violations(ClusterImage image) {
+        TopicPolicy policy = policy(image);
+        SortedMap<String, List<Violation>> found = new TreeMap<>();
+        for (TopicImage topic : image.topics()) {
+            if (!topic.internal() && policy.appliesTo(topic.name())) {
+                Stream<Violation> ofShape =
+                        shape(topic.partitions().stream().map(PartitionImage::wantedReplicaCount), policy);
+                found.put(topic.name(), ofTopic(image, topic.name(), topic.ownSettings(), ofShape, policy));
+            }
+        }
+        found.values().removeIf(List::isEmpty);
+        return found;
+    }
+
+    private TopicPolicy policy(ClusterImage image) {
+        Map<String, String> written = new HashMap<>();
+        for (Setting<?> setting : TopicPolicy.SETTINGS) {
+            ofBroker(image, setting)
+                    .filter(value -> !value.isBlank())
+                    .ifPresent(value -> written.put(setting.key(), value));
+        }
+        TopicPolicy known = last;
+        if (!known.isWrittenAs(written)) {
+            known = new TopicPolicy(written);
+            last = known;
+        }
+        return known;
+    }
+
+    private Optional<CommandReply> ofCreation(
+            ClusterImage image, MetadataCommand.CreateTopic create, Function<TopicPolicy, Stream<Violation>> shape) {
+        TopicPolicy policy = policy(image);
+        String name = create.name();
+        // Applications create their topics at each start, and rely on TOPIC_ALREADY_EXISTS.
+        boolean isJudged = policy.appliesTo(name)
+                && image.topic(name).isEmpty()
+                && TopicRules.checkName(name).isEmpty()
+                && areValid(image, create.configs());
+        return isJudged
+                ? reply(name, ofTopic(image, name, create.configs(), shape.apply(policy), policy))
+                : Optional.empty();
+    }
+
+    private Optional<CommandReply> ofChange(
+            ClusterImage image, TopicImage topic, Function<TopicPolicy, Stream<Violation>> change) {
+        TopicPolicy policy = policy(image);
+        return !topic.internal() && policy.appliesTo(topic.name())
+                ? reply(topic.name(), change.apply(policy).toList())
+                : Optional.empty();
+    }
+
+    private static boolean areValid(ClusterImage image, SortedMap<String, String> settings) {
+        return TopicRules.checkConfigs(settings, image.metadataVersion()).isEmpty();
+    }
+
+    private List<Violation> ofTopic(
+            ClusterImage image, String name, Map<String, String> own, Stream<Violation> ofShape, TopicPolicy policy) {
+        return Stream.of(policy.ofName(name), ofShape, policy.ofSettings(setting -> effective(image, own, setting)))
+                .flatMap(Function.identity())
+                .toList();
+    }
+
+    /** By default a topic gets fewer replicas while brokers are down, and the others when they are back. */
+    private static Stream<Violation> shape(ClusterImage image, MetadataCommand.CreateTopic create, TopicPolicy policy) {
+        int usual = create.defaults().replicationFactor();
+        int asked = create.replicationFactor();
+        int atFirst = Math.clamp(TopicPlacement.candidates(image).size(), 1, usual);
+        int atLast = Math.clamp(image.replicaBrokers().size(), 1, usual);
+        return Stream.concat(
+                policy.ofPartitions(
+                        create.partitionCount() == 0 ? create.defaults().partitionCount() : create.partitionCount()),
+                asked == 0 ? policy.ofReplicas(atFirst, atLast) : policy.ofReplicas(asked, asked));
+    }
+
+    /** {@code replicaCounts}: one for each partition. */
+    private static Stream<Violation> shape(Stream<Integer> replicaCounts, TopicPolicy policy) {
+        IntSummaryStatistics counts = replicaCounts.mapToInt(Integer::intValue).summaryStatistics();
+        return Stream.concat(
+                policy.ofPartitions((int) counts.getCount()), policy.ofReplicas(counts.getMin(), counts.getMax()));
+    }
+
+    /** Tools send all settings again when they change one, so a value that stays is not judged. */
+    private Stream<Violation> altered(
+            ClusterImage image, TopicImage topic, MetadataCommand.AlterTopic alter, TopicPolicy policy) {
+        Map<String, String> before = topic.ownSettings();
+        Map<String, String> after = new HashMap<>(before);
+        after.keySet().removeAll(alter.remove());
+        after.putAll(alter.set());
+        return policy.ofSettings(setting -> effective(image, after, setting)
+                .filter(value -> !effective(image, before, setting).equals(Optional.of(value))));
+    }
+
+    private Optional<String> effective(ClusterImage image, Map<String, String> own, Setting<?> setting) {
+        String key = setting.topicKey();
+        Optional<String> value = Optional.ofNullable(own.get(key))
+                .or(() -> ofBroker(image, setting))
+                .map(setting::plainIfUnderstood);
+        return key.startsWith(LOCAL) && value.equals(Optional.of("-2"))
+                ? effective(image, own, SettingTable.ofTopics().get(key.substring(LOCAL.length())))
+                : value;
+    }
+
+    private Optional<String> ofBroker(ClusterImage image, Setting<?> setting) {
+        return RuntimeSettings.ofBroker(image, self, setting, configured);
+    }
+
+    private static Optional<CommandReply> reply(String topic, List<Violation> violations) {
+        String broken = violations.stream()
+                .map(one -> one.rule() + "=" + one.allowed() + " does not allow " + one.found())
+                .collect(Collectors.joining("; "));
+        return violations.isEmpty()
+                ? Optional.empty()
+                : Optional.of(CommandReply.refused(ErrorCode.POLICY_VIOLATION, "topic " + topic + ": " + broken));
+    }
+}

@@ -1,0 +1,116 @@
+package io.lograft.broker.service.policy;
+
+import static io.lograft.metadata.setting.PolicySettingTable.PARTITIONS_MAX;
+import static io.lograft.metadata.setting.PolicySettingTable.PARTITIONS_MIN;
+import static io.lograft.metadata.setting.PolicySettingTable.REPLICAS_MAX;
+import static io.lograft.metadata.setting.PolicySettingTable.REPLICAS_MIN;
+
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
+import io.lograft.metadata.setting.PolicySettingTable;
+import io.lograft.metadata.setting.Setting;
+import io.lograft.model.Amount;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
+
+/** The rules that hold at one time. Each method returns the rules that a property of a topic breaks. Pure. */
+public final class TopicPolicy {
+    // RE2 takes linear time, so no topic name can keep a network thread busy.
+    private static final Setting<Pattern> NAME = PolicySettingTable.NAME_PATTERN.readAs(TopicPolicy::pattern);
+    private static final Setting<Pattern> EXEMPT = PolicySettingTable.EXEMPT_PATTERN.readAs(TopicPolicy::pattern);
+    private static final Setting<List<SettingRule>> RULES = PolicySettingTable.SETTINGS.readAs(SettingRule::parseAll);
+
+    /** All settings of a policy. Their {@code read} refuses a wrong pattern or rule, which the quorum does not. */
+    public static final List<Setting<?>> SETTINGS =
+            List.of(NAME, PARTITIONS_MIN, PARTITIONS_MAX, REPLICAS_MIN, REPLICAS_MAX, RULES, EXEMPT);
+
+    /**
+     * A rule that is broken.
+     *
+     * @param rule the key of the policy's setting
+     * @param allowed the part of that setting's value that is broken
+     * @param found what the topic has, such as "12 partitions"
+     */
+    public record Violation(String rule, String allowed, String found) {}
+
+    private final Map<String, String> written;
+    private final Optional<Pattern> name;
+    private final Optional<Pattern> exempt;
+    private final List<SettingRule> rules;
+
+    /** {@code written}: the values of those {@link #SETTINGS} that are set, by key. */
+    TopicPolicy(Map<String, String> written) {
+        this.written = Map.copyOf(written);
+        this.name = value(NAME);
+        this.exempt = value(EXEMPT);
+        this.rules = value(RULES).orElse(List.of());
+    }
+
+    private static Pattern pattern(String text) {
+        try {
+            return Pattern.compile(text);
+        } catch (PatternSyntaxException wrong) {
+            throw new IllegalArgumentException(wrong.getDescription(), wrong);
+        }
+    }
+
+    private <T> Optional<T> value(Setting<T> setting) {
+        return Optional.ofNullable(written.get(setting.key())).map(setting::read);
+    }
+
+    boolean isWrittenAs(Map<String, String> values) {
+        return written.equals(values);
+    }
+
+    boolean appliesTo(String topic) {
+        return !written.isEmpty()
+                && exempt.filter(pattern -> pattern.matches(topic)).isEmpty();
+    }
+
+    Stream<Violation> ofName(String topic) {
+        return name.stream()
+                .filter(pattern -> !pattern.matches(topic))
+                .map(pattern -> new Violation(NAME.key(), pattern.pattern(), "the name " + topic));
+    }
+
+    Stream<Violation> ofPartitions(int count) {
+        return Stream.concat(bound(PARTITIONS_MIN, min -> count < min, count, "partition"), ofGrowth(count));
+    }
+
+    /** A topic may grow towards the minimum in steps. */
+    Stream<Violation> ofGrowth(int partitionCount) {
+        return bound(PARTITIONS_MAX, max -> partitionCount > max, partitionCount, "partition");
+    }
+
+    Stream<Violation> ofReplicas(int fewest, int most) {
+        return Stream.concat(
+                bound(REPLICAS_MIN, min -> fewest < min, fewest, "replica"),
+                bound(REPLICAS_MAX, max -> most > max, most, "replica"));
+    }
+
+    /** A partition that breaks a rule already may still move, as long as its number of replicas gets no worse. */
+    Stream<Violation> ofReassignment(int before, int after) {
+        return Stream.concat(
+                bound(REPLICAS_MIN, min -> after < Math.min(min, before), after, "replica"),
+                bound(REPLICAS_MAX, max -> after > Math.max(max, before), after, "replica"));
+    }
+
+    private Stream<Violation> bound(Setting<Integer> setting, IntPredicate isBroken, int count, String noun) {
+        return value(setting).stream()
+                .filter(isBroken::test)
+                .map(limit -> new Violation(setting.key(), limit.toString(), Amount.of(count, noun)));
+    }
+
+    /** {@code values} gives the plain value that holds for a topic, or nothing if the setting is not to be judged. */
+    Stream<Violation> ofSettings(Function<Setting<?>, Optional<String>> values) {
+        return rules.stream()
+                .flatMap(rule -> values.apply(rule.setting()).stream()
+                        .filter(rule.allows().negate())
+                        .map(value -> new Violation(
+                                RULES.key(), rule.text(), rule.setting().topicKey() + "=" + value)));
+    }
+}

@@ -1,0 +1,76 @@
+package io.lograft.it.clients;
+
+import io.lograft.it.fixtures.MissingProgram;
+import io.lograft.it.fixtures.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The log shipper syslog-ng, as {@code it-tests/needs.sh} unpacks it. It follows one file, and posts its lines. */
+final class SyslogNg implements AutoCloseable {
+    private static final Path HOME = Shell.ROOT.resolve("target/syslog-ng");
+
+    private final Path directory;
+    private final Process process;
+
+    /** The destination is the one that the manual shows. */
+    SyslogNg(Path directory, List<String> urls) throws IOException {
+        Path program = HOME.resolve("usr/sbin/syslog-ng");
+        if (!Files.isExecutable(program)) {
+            new MissingProgram("the test with a log shipper", "bin/test clients unpacks Debian's syslog-ng").skipTest();
+        }
+        this.directory = directory;
+        Path config = Files.writeString(directory.resolve("syslog-ng.conf"), """
+                @version: 3.38
+                log {
+                  source { file("%s" flags(no-parse) follow-freq(0.1)); };
+                  destination {
+                    http(url(%s)
+                         method("POST") body("${MESSAGE}") batch-lines(500) batch-timeout(100) time-reopen(1));
+                  };
+                  flags(flow-control);
+                };
+                """.formatted(
+                        Files.createFile(directory.resolve("application.log")),
+                        urls.stream().map(url -> '"' + url + '"').collect(Collectors.joining(" "))));
+        ProcessBuilder builder = new ProcessBuilder(
+                        program.toString(),
+                        "--foreground",
+                        "--stderr",
+                        "--no-caps",
+                        "--module-path=" + foldersWith("libhttp.so"),
+                        "--cfgfile=" + config,
+                        "--persist-file=" + directory.resolve("persist"),
+                        "--pidfile=" + directory.resolve("pid"),
+                        "--control=" + directory.resolve("control"))
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("syslog-ng.out").toFile());
+        builder.environment().put("LD_LIBRARY_PATH", foldersWith(".so"));
+        builder.environment().put("no_proxy", "*");
+        process = builder.start();
+    }
+
+    private static String foldersWith(String partOfName) throws IOException {
+        try (Stream<Path> files = Files.walk(HOME)) {
+            return files.filter(file -> file.getFileName().toString().contains(partOfName))
+                    .map(file -> file.getParent().toString())
+                    .distinct()
+                    .collect(Collectors.joining(":"));
+        }
+    }
+
+    void append(List<String> lines) throws IOException {
+        Files.write(directory.resolve("application.log"), lines, StandardOpenOption.APPEND);
+    }
+
+    /** Also says what it has printed. */
+    @Override
+    public void close() throws IOException {
+        process.destroyForcibly().onExit().join();
+        System.out.println(Files.readString(directory.resolve("syslog-ng.out")));
+    }
+}
