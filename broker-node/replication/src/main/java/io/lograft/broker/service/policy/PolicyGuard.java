@@ -11,6 +11,7 @@ import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.placement.TopicPlacement;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import java.util.HashMap;
@@ -36,6 +37,8 @@ public final class PolicyGuard {
     private final Function<Setting<?>, Optional<String>> configured;
     private volatile TopicPolicy last = new TopicPolicy(Map.of());
 
+    private record Shape(int partitionCount, int fewestReplicas, int mostReplicas) {}
+
     /** {@code configured}: the plain value that this broker was started with. */
     public PolicyGuard(BrokerId self, Function<Setting<?>, Optional<String>> configured) {
         this.self = self;
@@ -50,23 +53,21 @@ public final class PolicyGuard {
     /** The refusal of a command that creates or changes a topic. What is wrong in any cluster is left to the quorum. */
     public Optional<CommandReply> refusal(ClusterImage image, MetadataCommand command) {
         return switch (command) {
-            case MetadataCommand.CreateTopic create ->
-                ofCreation(image, create, policy -> shape(image, create, policy));
+            case MetadataCommand.CreateTopic create -> ofCreation(image, create, shape(image, create));
             case MetadataCommand.PlaceTopic place ->
-                ofCreation(
-                        image,
-                        place.topic(),
-                        policy -> shape(place.replicas().stream().map(List::size), policy));
+                ofCreation(image, place.topic(), shape(place.replicas().stream().map(List::size)));
             case MetadataCommand.AddPartitions add ->
                 image.topic(add.name())
                         .filter(topic ->
                                 add.partitionCount() > topic.partitions().size())
-                        .flatMap(topic -> ofChange(image, topic, policy -> policy.ofGrowth(add.partitionCount())));
+                        .flatMap(topic -> ofChange(image, topic, policy -> policy.ofGrowth(add.partitionCount())))
+                        .or(() -> ofUnknown(image, add.name()));
             case MetadataCommand.PlacePartitions place -> refusal(image, place.partitions());
             case MetadataCommand.AlterTopic alter ->
                 image.topic(alter.name())
                         .filter(topic -> areValid(image, alter.set()))
-                        .flatMap(topic -> ofChange(image, topic, policy -> altered(image, topic, alter, policy)));
+                        .flatMap(topic -> ofChange(image, topic, policy -> altered(image, topic, alter, policy)))
+                        .or(() -> ofUnknown(image, alter.name()));
             default -> Optional.empty();
         };
     }
@@ -75,8 +76,18 @@ public final class PolicyGuard {
     public Optional<CommandReply> refusalToReassign(ClusterImage image, TopicImage topic, int partition, int count) {
         return topic.partition(partition)
                 .filter(any -> count > 0)
-                .flatMap(present ->
-                        ofChange(image, topic, policy -> policy.ofReassignment(present.wantedReplicaCount(), count)));
+                .flatMap(present -> ofChange(
+                        image,
+                        topic,
+                        policy -> Stream.concat(
+                                policy.ofReassignment(present.wantedReplicaCount(), count),
+                                ofChangedValues(
+                                        policy,
+                                        values(image, topic.ownSettings(), present.wantedReplicaCount()),
+                                        values(
+                                                image,
+                                                topic.ownSettings(),
+                                                Math.min(count, present.wantedReplicaCount()))))));
     }
 
     /** The topics that break a rule, by name. */
@@ -85,9 +96,7 @@ public final class PolicyGuard {
         SortedMap<String, List<Violation>> found = new TreeMap<>();
         for (TopicImage topic : image.topics()) {
             if (!topic.internal() && policy.appliesTo(topic.name())) {
-                Stream<Violation> ofShape =
-                        shape(topic.partitions().stream().map(PartitionImage::wantedReplicaCount), policy);
-                found.put(topic.name(), ofTopic(image, topic.name(), topic.ownSettings(), ofShape, policy));
+                found.put(topic.name(), ofTopic(image, topic.name(), topic.ownSettings(), shape(topic), policy));
             }
         }
         found.values().removeIf(List::isEmpty);
@@ -109,17 +118,26 @@ public final class PolicyGuard {
         return known;
     }
 
-    private Optional<CommandReply> ofCreation(
-            ClusterImage image, MetadataCommand.CreateTopic create, Function<TopicPolicy, Stream<Violation>> shape) {
+    private Optional<CommandReply> ofCreation(ClusterImage image, MetadataCommand.CreateTopic create, Shape shape) {
         TopicPolicy policy = policy(image);
         String name = create.name();
-        // Applications create their topics at each start, and rely on TOPIC_ALREADY_EXISTS.
-        boolean isJudged = policy.appliesTo(name)
-                && image.topic(name).isEmpty()
-                && TopicRules.checkName(name).isEmpty()
-                && areValid(image, create.configs());
-        return isJudged
-                ? reply(name, ofTopic(image, name, create.configs(), shape.apply(policy), policy))
+        if (!policy.appliesTo(name) || TopicRules.checkName(name).isPresent() || !areValid(image, create.configs())) {
+            return Optional.empty();
+        }
+        // Applications create their topics at each start, and rely on TOPIC_ALREADY_EXISTS. That answer is not left to
+        // the
+        // quorum, which may have deleted the topic by now.
+        return reply(name, ofTopic(image, name, create.configs(), shape, policy))
+                .map(refusal -> image.topic(name).isEmpty()
+                        ? refusal
+                        : CommandReply.refused(ErrorCode.TOPIC_ALREADY_EXISTS, "topic " + name + " exists"));
+    }
+
+    /** The quorum may know the topic already, and would make a change that no broker has judged. */
+    private Optional<CommandReply> ofUnknown(ClusterImage image, String name) {
+        return image.topic(name).isEmpty() && policy(image).appliesTo(name)
+                ? Optional.of(CommandReply.refused(
+                        ErrorCode.UNKNOWN_TOPIC, "no topic has the name '" + TopicRules.abbreviate(name) + "'"))
                 : Optional.empty();
     }
 
@@ -136,29 +154,35 @@ public final class PolicyGuard {
     }
 
     private List<Violation> ofTopic(
-            ClusterImage image, String name, Map<String, String> own, Stream<Violation> ofShape, TopicPolicy policy) {
-        return Stream.of(policy.ofName(name), ofShape, policy.ofSettings(setting -> effective(image, own, setting)))
+            ClusterImage image, String name, Map<String, String> own, Shape shape, TopicPolicy policy) {
+        return Stream.of(
+                        policy.ofName(name),
+                        policy.ofPartitions(shape.partitionCount()),
+                        policy.ofReplicas(shape.fewestReplicas(), shape.mostReplicas()),
+                        policy.ofSettings(values(image, own, shape.fewestReplicas())))
                 .flatMap(Function.identity())
                 .toList();
     }
 
     /** By default a topic gets fewer replicas while brokers are down, and the others when they are back. */
-    private static Stream<Violation> shape(ClusterImage image, MetadataCommand.CreateTopic create, TopicPolicy policy) {
+    private static Shape shape(ClusterImage image, MetadataCommand.CreateTopic create) {
         int usual = create.defaults().replicationFactor();
         int asked = create.replicationFactor();
         int atFirst = Math.clamp(TopicPlacement.candidates(image).size(), 1, usual);
         int atLast = Math.clamp(image.replicaBrokers().size(), 1, usual);
-        return Stream.concat(
-                policy.ofPartitions(
-                        create.partitionCount() == 0 ? create.defaults().partitionCount() : create.partitionCount()),
-                asked == 0 ? policy.ofReplicas(atFirst, atLast) : policy.ofReplicas(asked, asked));
+        int partitionCount =
+                create.partitionCount() == 0 ? create.defaults().partitionCount() : create.partitionCount();
+        return asked == 0 ? new Shape(partitionCount, atFirst, atLast) : new Shape(partitionCount, asked, asked);
+    }
+
+    private static Shape shape(TopicImage topic) {
+        return shape(topic.partitions().stream().map(PartitionImage::wantedReplicaCount));
     }
 
     /** {@code replicaCounts}: one for each partition. */
-    private static Stream<Violation> shape(Stream<Integer> replicaCounts, TopicPolicy policy) {
+    private static Shape shape(Stream<Integer> replicaCounts) {
         IntSummaryStatistics counts = replicaCounts.mapToInt(Integer::intValue).summaryStatistics();
-        return Stream.concat(
-                policy.ofPartitions((int) counts.getCount()), policy.ofReplicas(counts.getMin(), counts.getMax()));
+        return new Shape((int) counts.getCount(), counts.getMin(), counts.getMax());
     }
 
     /** Tools send all settings again when they change one, so a value that stays is not judged. */
@@ -168,8 +192,25 @@ public final class PolicyGuard {
         Map<String, String> after = new HashMap<>(before);
         after.keySet().removeAll(alter.remove());
         after.putAll(alter.set());
-        return policy.ofSettings(setting -> effective(image, after, setting)
-                .filter(value -> !effective(image, before, setting).equals(Optional.of(value))));
+        int replicaCount = shape(topic).fewestReplicas();
+        return ofChangedValues(policy, values(image, before, replicaCount), values(image, after, replicaCount));
+    }
+
+    private static Stream<Violation> ofChangedValues(
+            TopicPolicy policy,
+            Function<Setting<?>, Optional<String>> before,
+            Function<Setting<?>, Optional<String>> after) {
+        return policy.ofSettings(setting ->
+                after.apply(setting).filter(value -> !before.apply(setting).equals(Optional.of(value))));
+    }
+
+    /** A write never waits for more replicas than its partition has, whatever {@code min.insync.replicas} says. */
+    private Function<Setting<?>, Optional<String>> values(
+            ClusterImage image, Map<String, String> own, int replicaCount) {
+        return setting -> effective(image, own, setting)
+                .map(value -> setting.topicKey().equals(TopicSettingTable.MIN_INSYNC_REPLICAS.topicKey())
+                        ? Integer.toString(Math.min(TopicSettingTable.MIN_INSYNC_REPLICAS.read(value), replicaCount))
+                        : value);
     }
 
     private Optional<String> effective(ClusterImage image, Map<String, String> own, Setting<?> setting) {

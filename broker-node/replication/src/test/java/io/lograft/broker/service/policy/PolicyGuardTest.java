@@ -12,6 +12,8 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import java.util.List;
@@ -49,6 +51,7 @@ final class PolicyGuardTest {
             settings;       local.retention.ms=..1d;       t;      1; 3; retention.ms=1h;
             settings;       local.retention.ms=..1d;       t;      1; 3; retention.ms=2d;                local.retention.ms=172800000
             settings;       min.insync.replicas=2..;       t;      1; 3; min.insync.replicas=1;          min.insync.replicas=1
+            settings;       min.insync.replicas=2..;       t;      1; 1; min.insync.replicas=2;          min.insync.replicas=1
             settings;       flush.mode=commit;             t;      1; 3; flush.mode=OS;                  flush.mode=os
             settings;       cleanup.policy=delete;         t;      1; 3; cleanup.policy=compact,delete;  cleanup.policy=compact,delete
             settings;       cleanup.policy=delete|compact; t;      1; 3; cleanup.policy=compact,delete;
@@ -147,6 +150,30 @@ final class PolicyGuardTest {
                                 world.image(), world.image().topic("t").orElseThrow(), 0, after)
                         .isPresent())
                 .isEqualTo(isRefused);
+    }
+
+    @Test
+    void aReassignmentMayNotUndercutTheMinimumOfReplicasInSync() {
+        create("t", 1, 3, Map.of("min.insync.replicas", "2"));
+        set("topic.policy.settings", "min.insync.replicas=2..");
+        TopicImage topic = world.image().topic("t").orElseThrow();
+
+        assertThat(guard.refusalToReassign(world.image(), topic, 0, 2)).isEmpty();
+        assertThat(guard.refusalToReassign(world.image(), topic, 0, 1)).isPresent();
+    }
+
+    @Test
+    void aBrokerWhoseMetadataLagForwardsNothingUnjudged() {
+        create("deleted", 1, 3, Map.of());
+        set("topic.policy.partitions.max", "2");
+        ClusterImage old = world.image();
+        TopicChanges lagging = new TopicChanges(controller, TopicDefaults.STANDARD, () -> old);
+        create("new", 1, 3, Map.of());
+        topics.delete("deleted", Optional.empty()).join();
+
+        assertThat(lagging.addPartitions("new", 9).join().error()).isEqualTo(ErrorCode.UNKNOWN_TOPIC);
+        assertThat(lagging.create("deleted", 9, 3, Map.of(), false).join().error())
+                .isEqualTo(ErrorCode.TOPIC_ALREADY_EXISTS);
     }
 
     @Test
