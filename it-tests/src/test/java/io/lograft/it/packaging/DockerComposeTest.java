@@ -120,7 +120,7 @@ class DockerComposeTest {
             String ports = Shell.inRoot()
                     .run(COMMAND_MAX, "docker", "port", container(broker).getContainerId())
                     .orFail();
-            assertThat(ports.lines()).hasSize(4).allMatch(line -> line.contains("-> 127.0.0.1:"));
+            assertThat(ports.lines()).hasSize(5).allMatch(line -> line.contains("-> 127.0.0.1:"));
         }
     }
 

@@ -18,6 +18,8 @@ enum EmbeddedFormat {
     /** All are Base64. */
     BINARY("application/vnd.kafka.binary.v2+json");
 
+    private static final int BYTES_PER_CONTROL = 5;
+
     private final String mediaType;
 
     EmbeddedFormat(String mediaType) {
@@ -69,7 +71,7 @@ enum EmbeddedFormat {
 
     /** What is not JSON comes as a string with its format beside it, so that no record can stop a reader. */
     private void writePayload(JsonGenerator json, String name, ByteString bytes) throws IOException {
-        boolean isText = this == JSON && bytes != null && bytes.isValidUtf8();
+        boolean isText = this == JSON && bytes != null && isText(bytes);
         if (isText && JsonBodies.isValue(bytes)) {
             json.writeFieldName(name);
             json.writeRawValue(bytes.toStringUtf8());
@@ -81,10 +83,22 @@ enum EmbeddedFormat {
         }
     }
 
+    /** JSON takes six bytes for most control characters. So bytes that have many count as binary, although they are UTF-8. */
+    private static boolean isText(ByteString bytes) {
+        int controlCount = 0;
+        for (ByteString.ByteIterator each = bytes.iterator(); each.hasNext(); ) {
+            byte next = each.nextByte();
+            if (next >= 0 && next < ' ' && next != '\t' && next != '\n' && next != '\r') {
+                controlCount++;
+            }
+        }
+        return controlCount <= bytes.size() / BYTES_PER_CONTROL && bytes.isValidUtf8();
+    }
+
     private void writeString(JsonGenerator json, String name, ByteString bytes) throws IOException {
         if (bytes == null) {
             json.writeNullField(name);
-        } else if (this == JSON && bytes.isValidUtf8()) {
+        } else if (this == JSON && isText(bytes)) {
             json.writeStringField(name, bytes.toStringUtf8());
         } else {
             json.writeStringField(name, Base64.getEncoder().encodeToString(bytes.toByteArray()));

@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -34,6 +35,12 @@ import java.util.function.Predicate;
 /** Serves the {@code rest://} listener: admits a request, counts it, and hands it to its route. Safe for use by several threads. */
 public final class RestApi implements Routes.Handler {
     public static final int BODY_BYTES_MAX = 8 << 20;
+
+    /** A write that a stalled partition holds up is ended before its connection is, so that the client gets a status. */
+    public static final Duration FEEDING_MAX = Duration.ofSeconds(28);
+
+    /** The largest record in a response. It is a whole body with a key and headers from the query. */
+    static final int RENDERED_BYTES_MAX = BODY_BYTES_MAX + (1 << 20);
 
     private final Gatekeeper gatekeeper;
     private final Senders senders;
@@ -124,7 +131,8 @@ public final class RestApi implements Routes.Handler {
         Identity who = senders.identity().apply(request);
         String clientId = request.header(CallHeaders.CLIENT_ID.name()).orElse("");
         ConnectionMeters connection = new ConnectionMeters(gatekeeper.clients(), ClientKey.REST, who.host(), 0);
-        try {
+        Tenant tenant = Tenant.of(who);
+        try (Pool.Lease memory = budgets.queuedRequests().lease(tenant)) {
             connection.uses(
                     ClientSoftware.ofUserAgent(request.header("User-Agent").orElse("")));
             ClientMeter meter = connection.of(who.name(), clientId);
@@ -134,7 +142,13 @@ public final class RestApi implements Routes.Handler {
                     variables,
                     new RestParameters(route.parameters(), request.query()),
                     new Caller(gatekeeper, who, clientId, route.label(), false, meter),
-                    services);
+                    services,
+                    bytes -> {
+                        if (!memory.tryTake(bytes)) {
+                            throw busy(
+                                    Limit.QUEUED_REQUESTS, "too many requests of " + tenant + " wait at this broker");
+                        }
+                    });
             WebResponse response = withinBudget(route, call, onFailure);
             meter.sent(response.body().length());
             return response;
@@ -162,7 +176,7 @@ public final class RestApi implements Routes.Handler {
         }
     }
 
-    private WebResponse answer(ApiRoute route, RoutedRequest call, Consumer<RestRefusal> onFailure) {
+    private static WebResponse answer(ApiRoute route, RoutedRequest call, Consumer<RestRefusal> onFailure) {
         WebRequest request = call.request();
         if (!request.header("Content-Encoding").orElse("identity").equalsIgnoreCase("identity")) {
             throw new RestRefusal(415, ErrorCode.UNSUPPORTED_COMPRESSION, "a body must not have a Content-Encoding");
@@ -184,26 +198,20 @@ public final class RestApi implements Routes.Handler {
     }
 
     /** The whole body is read before its first record is written, so a malformed one writes nothing. */
-    private WebResponse write(RoutedRequest call, Consumer<PostedRecords> reading, Consumer<RestRefusal> onFailure) {
+    private static WebResponse write(
+            RoutedRequest call, Consumer<PostedRecords> reading, Consumer<RestRefusal> onFailure) {
         RestWrites writes = RestWrites.of(call.parameters());
-        Tenant tenant = Tenant.of(call.caller().identity());
-        try (Pool.Lease memory = budgets.queuedRequests().lease(tenant)) {
-            PostedRecords records = new PostedRecords(call.name(), bytes -> {
-                if (!memory.tryTake(bytes)) {
-                    throw busy(Limit.QUEUED_REQUESTS, "too many requests of " + tenant + " wait at this broker");
-                }
-            });
-            long startNs = System.nanoTime();
-            try {
-                reading.accept(records);
-            } finally {
-                call.caller().chargeTime(System.nanoTime() - startNs);
-            }
-            List<PublishResponse> results = writes.write(call, records.all());
-            Optional<RestRefusal> failure = RestWrites.failureOf(results);
-            failure.ifPresent(onFailure);
-            return writes.response(results, failure);
+        PostedRecords records = new PostedRecords(call.name(), call.memory());
+        long startNs = System.nanoTime();
+        try {
+            reading.accept(records);
+        } finally {
+            call.caller().chargeTime(System.nanoTime() - startNs);
         }
+        List<PublishResponse> results = writes.write(call, records.all());
+        Optional<RestRefusal> failure = RestWrites.failureOf(results);
+        failure.ifPresent(onFailure);
+        return writes.response(results, failure);
     }
 
     private RestRefusal busy(Limit limit, String why) {

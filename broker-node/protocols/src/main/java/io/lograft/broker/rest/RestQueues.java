@@ -31,7 +31,7 @@ final class RestQueues {
             json.writeStringField("receipt", received.getReceipt());
             json.writeNumberField("attempt", received.getAttempt());
             json.writeFieldName("record");
-            call.acceptedFormat().write(json, received.getRecord());
+            call.render(json, received.getRecord());
             json.writeEndObject();
         });
     }

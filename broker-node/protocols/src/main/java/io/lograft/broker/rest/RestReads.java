@@ -33,7 +33,7 @@ final class RestReads {
         });
     }
 
-    /** The first record comes whatever its size, so that a reader always gets on. */
+    /** The first record comes even if it has more than {@code max_bytes}, so that a reader always gets on. */
     static WebResponse records(RoutedRequest call) {
         RestParameters given = call.parameters();
         long bytesMax = given.number("max_bytes", 1, Long.MAX_VALUE).orElse(Long.MAX_VALUE);
@@ -49,7 +49,6 @@ final class RestReads {
                         .intValue())
                 .build();
         FetchOneResponse read = call.ask(LogServiceGrpc.getFetchOneMethod(), request);
-        EmbeddedFormat format = call.acceptedFormat();
         return JsonBodies.response(200, json -> {
                     json.writeStartArray();
                     long bytes = 0;
@@ -58,11 +57,11 @@ final class RestReads {
                             break;
                         }
                         bytes += record.getSerializedSize();
-                        format.write(json, record);
+                        call.render(json, record);
                     }
                     json.writeEndArray();
                 })
-                .with("Content-Type", format.mediaType())
+                .with("Content-Type", call.acceptedFormat().mediaType())
                 .with("Lograft-Log-Start-Offset", Long.toString(read.getLogStartOffset()))
                 .with("Lograft-High-Watermark", Long.toString(read.getHighWatermark()));
     }

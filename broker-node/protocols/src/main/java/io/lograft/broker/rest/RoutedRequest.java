@@ -1,18 +1,32 @@
 package io.lograft.broker.rest;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.grpc.MethodDescriptor;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.api.access.LocalCalls;
 import io.lograft.broker.http.WebRequest;
+import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.LogRecord;
+import java.io.IOException;
 import java.util.List;
+import java.util.function.IntConsumer;
 
 /**
  * A request whose sender and route are known.
  *
  * @param variables the parts of the path that the route leaves open, in their order
+ * @param memory counts bytes of the heap until the response is made, or throws {@link RestRefusal}
  */
 record RoutedRequest(
-        WebRequest request, List<String> variables, RestParameters parameters, Caller caller, LocalCalls services) {
+        WebRequest request,
+        List<String> variables,
+        RestParameters parameters,
+        Caller caller,
+        LocalCalls services,
+        IntConsumer memory) {
+
+    /** A record is on the heap as bytes, as a string and as a part of the response. */
+    private static final int COPIES_IN_RESPONSE = 3;
 
     /** The topic or the queue. */
     String name() {
@@ -21,6 +35,20 @@ record RoutedRequest(
 
     EmbeddedFormat acceptedFormat() {
         return EmbeddedFormat.ofAccepted(String.join(",", request.values("Accept")));
+    }
+
+    /** Writes a record in the accepted format. Compression lets other clients write far larger ones than a response may have. */
+    void render(JsonGenerator json, LogRecord record) throws IOException {
+        if (record.getSerializedSize() > RestApi.RENDERED_BYTES_MAX) {
+            throw RestRefusal.of(
+                    ErrorCode.RECORD_TOO_LARGE,
+                    "the record at offset " + record.getOffset() + " of " + record.getTopic() + "-"
+                            + record.getPartition() + " has " + record.getSerializedSize()
+                            + " bytes, and a response may have " + RestApi.RENDERED_BYTES_MAX
+                            + "; read it with another client");
+        }
+        memory.accept(COPIES_IN_RESPONSE * record.getSerializedSize());
+        acceptedFormat().write(json, record);
     }
 
     <Q, R> R ask(MethodDescriptor<Q, R> method, Q question) {

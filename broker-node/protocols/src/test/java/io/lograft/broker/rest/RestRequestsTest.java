@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
+import io.grpc.BindableService;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
 import io.lograft.broker.access.Gatekeeper;
 import io.lograft.broker.access.Identity;
 import io.lograft.broker.access.SecurityMode;
@@ -15,13 +18,16 @@ import io.lograft.broker.http.WebRequest;
 import io.lograft.broker.http.WebResponse;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.proto.v1.LogRecord;
+import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.proto.v1.PublishBatchRequest;
+import io.lograft.proto.v1.PublishBatchResponse;
 import io.lograft.proto.v1.ReceiveOneRequest;
 import io.lograft.proto.v1.SettleOneRequest;
 import io.lograft.proto.v1.WorkAction;
 import java.net.InetAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -30,6 +36,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -52,13 +59,7 @@ final class RestRequestsTest {
     private final ScriptedLog log = new ScriptedLog();
     private boolean isCutOff;
     private boolean hasLeft;
-    private final RestApi api = new RestApi(
-            gatekeeper,
-            new RestApi.Senders(
-                    request -> Identity.anonymous("127.0.0.1"),
-                    request -> request.header("Host").isEmpty()),
-            new LocalCalls(List.of(log), () -> isCutOff),
-            budgets);
+    private RestApi api = apiOf(log, RestApi.FEEDING_MAX);
 
     @AfterEach
     void noMemoryStaysTaken() {
@@ -257,6 +258,60 @@ final class RestRequestsTest {
     }
 
     @Test
+    void zerosComeAsBase64AndARecordBeyondTheLimitIsNamed() {
+        log.records.add(LogRecord.newBuilder()
+                .setValue(ByteString.copyFrom(new byte[RestApi.BODY_BYTES_MAX]))
+                .build());
+        WebResponse largest = ask(READ, "");
+        assertThat(largest.status()).isEqualTo(200);
+        assertThat(largest.body().length()).isLessThan(2 * RestApi.BODY_BYTES_MAX);
+
+        log.records.set(
+                0,
+                LogRecord.newBuilder()
+                        .setValue(ByteString.copyFrom(new byte[RestApi.RENDERED_BYTES_MAX]))
+                        .build());
+        for (String line : List.of(READ, "POST /queues/q/receive")) {
+            WebResponse refused = ask(line, "");
+            assertThat(refused.status()).isEqualTo(413);
+            assertThat(refused.body()).contains("the record at offset 0");
+        }
+    }
+
+    @Test
+    void aWriteThatTheClusterDoesNotTakeIsCancelled() {
+        AtomicBoolean isCancelled = new AtomicBoolean();
+        BindableService stalled = new LogServiceGrpc.LogServiceImplBase() {
+            @Override
+            public StreamObserver<PublishBatchRequest> publishBatch(StreamObserver<PublishBatchResponse> responses) {
+                ServerCallStreamObserver<PublishBatchResponse> call =
+                        (ServerCallStreamObserver<PublishBatchResponse>) responses;
+                call.disableAutoRequest();
+                return new StreamObserver<>() {
+                    @Override
+                    public void onNext(PublishBatchRequest request) {
+                        throw new AssertionError("no request was asked for");
+                    }
+
+                    @Override
+                    public void onError(Throwable cancelled) {
+                        isCancelled.set(true);
+                    }
+
+                    @Override
+                    public void onCompleted() {
+                        throw new AssertionError("the stream has not been read");
+                    }
+                };
+            }
+        };
+        api = apiOf(stalled, Duration.ZERO);
+
+        assertRefused(ask("POST /topics/t/records", "x"), 503, "some may have been written");
+        assertThat(isCancelled).isTrue();
+    }
+
+    @Test
     void aQueueTakesItsParametersFromTheQueryOrTheBody() {
         assertThat(ask("POST /queues/a%2Fb+c/receive?timeout=9", "{'topic':['t','u']}")
                         .status())
@@ -342,6 +397,16 @@ final class RestRequestsTest {
         assertThat(ask("POST /topics/t", content.get("example").toString(), "Content-Type: " + format.mediaType())
                         .status())
                 .isEqualTo(200);
+    }
+
+    private RestApi apiOf(BindableService service, Duration feedingMax) {
+        return new RestApi(
+                gatekeeper,
+                new RestApi.Senders(
+                        request -> Identity.anonymous("127.0.0.1"),
+                        request -> request.header("Host").isEmpty()),
+                new LocalCalls(List.of(service), () -> isCutOff, feedingMax),
+                budgets);
     }
 
     private void assertRefused(WebResponse response, int status, String cause) {

@@ -20,6 +20,7 @@ import io.lograft.broker.http.HttpEndpoints;
 import io.lograft.broker.http.HttpPort;
 import io.lograft.broker.http.Routes;
 import io.lograft.broker.metrics.MicrometerMetrics;
+import io.lograft.broker.rest.RestApi;
 import io.lograft.broker.service.LeaderWaits;
 import io.lograft.broker.transport.CallBudgets;
 import io.lograft.broker.transport.ConnectionAdmission;
@@ -175,7 +176,7 @@ public final class Endpoints implements AutoCloseable {
 
     /** The same services for another front of this broker. */
     public LocalCalls localCalls() {
-        return new LocalCalls(services, readiness::isCutOff);
+        return new LocalCalls(services, readiness::isCutOff, RestApi.FEEDING_MAX);
     }
 
     /** Where this process itself reaches the gRPC listener. */

@@ -17,6 +17,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.RemoteError;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,8 +40,11 @@ public final class LocalCalls {
 
     private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
     private final BooleanSupplier isCutOff;
+    private final Duration feedingMax;
 
-    public LocalCalls(List<BindableService> services, BooleanSupplier isCutOff) {
+    /** {@code feedingMax}: how long a service may take to accept the requests of a call. The call is cancelled then. */
+    public LocalCalls(List<BindableService> services, BooleanSupplier isCutOff, Duration feedingMax) {
+        this.feedingMax = feedingMax;
         this.isCutOff = isCutOff;
         services.stream()
                 .flatMap(service -> service.bindService().getMethods().stream())
@@ -57,7 +61,7 @@ public final class LocalCalls {
             Caller caller, MethodDescriptor<Q, R> method, List<Q> requests, BooleanSupplier hasLeft) {
         RpcRule<Q, R> rule = RpcRules.of(method);
         admit(caller, method, rule);
-        Exchange<Q, R> exchange = new Exchange<>(method);
+        Exchange<Q, R> exchange = new Exchange<>(method, feedingMax);
         Judging<R> judging = new Judging<>(caller, exchange::sendMessage);
         List<Q> judged = requests.stream().map(one -> rule.judge(judging, one)).toList();
 
@@ -100,6 +104,7 @@ public final class LocalCalls {
     /** One call as its service sees it. The service may use any thread, and gets its events on the caller's. */
     private static final class Exchange<Q, R> extends ServerCall<Q, R> {
         private final MethodDescriptor<Q, R> method;
+        private final Duration feedingMax;
         private final Semaphore wanted = new Semaphore(0);
         private final Queue<R> responses = new ConcurrentLinkedQueue<>();
         private final CountDownLatch closed = new CountDownLatch(1);
@@ -107,15 +112,24 @@ public final class LocalCalls {
         /** Null unless the call has failed. */
         private volatile Failure failure;
 
-        private Exchange(MethodDescriptor<Q, R> method) {
+        private Exchange(MethodDescriptor<Q, R> method, Duration feedingMax) {
+            this.feedingMax = feedingMax;
             this.method = method;
         }
 
         private void run(ServerCallHandler<Q, R> handler, List<Q> requests, Runnable whileWaiting) {
             Listener<Q> service = handler.startCall(this, new Metadata());
+            long deadlineNs = System.nanoTime() + feedingMax.toNanos();
             try {
                 for (Q request : requests) {
-                    wanted.acquire();
+                    if (!wanted.tryAcquire(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                        service.onCancel();
+                        failure = new Failure(
+                                ErrorCode.REQUEST_TIMED_OUT,
+                                "the cluster has not taken all records within " + feedingMax.toSeconds()
+                                        + " s; some may have been written");
+                        return;
+                    }
                     if (closed.getCount() == 0) {
                         break;
                     }
