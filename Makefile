@@ -102,7 +102,7 @@ model:
 it:
 	$(MVN) -DskipTests package -pl cli,client/shaded -am
 	$(MVN) package -pl it-tests -am -Dtest='io.lograft.it.**' $(QUIET_IF_NONE) -Dit.rounds=10 -Dgroup.rounds=10 -Dit.seed=$(SEED_OR_FRESH) \
-		-Dqueue.behind=1000000 -Dtests.excluded=docker,soak,chromium,prometheus,kubernetes,kerberos,seaweedfs,serializers$(if $(filter-out 0,$(shell id -u)),$(COMMA)root)
+		-Dqueue.behind=1000000 -Dtests.excluded=docker,soak,chromium,prometheus,kubernetes,kerberos,seaweedfs,serializers,pyiceberg$(if $(filter-out 0,$(shell id -u)),$(COMMA)root)
 
 kafka-suite:
 	$(MVN) package -pl it-tests/kafka-suite -am -Dtest='*SuiteTest' $(QUIET_IF_NONE) -Dkafka.suite=$(or $(TESTS),all)
@@ -205,7 +205,7 @@ bench-failover:
 	bench/failover.sh
 
 docker-image:
-	$(PRODUCT) package -pl cli -am
+	$(PRODUCT) package -pl tables -am
 	$(if $(BASE),,docker run --rm --pull never --network none lograft/base bash -c : > /dev/null 2>&1 || docker/base-image.sh)
 	docker build --build-arg BASE=$(or $(BASE),lograft/base) -f docker/Dockerfile --target prebuilt \
 		-t lograft/broker -t lograft/broker:$(VERSION) .

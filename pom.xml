@@ -20,6 +20,7 @@
     <module>client/testcontainers</module>
     <module>broker-node</module>
     <module>cli</module>
+    <module>tables</module>
     <module>it-tests/s3proxy</module>
     <module>it-tests</module>
     <module>it-tests/kafka-suite</module>
@@ -48,6 +49,13 @@
     <!-- Avro's. Testcontainers and Kafka bring older parts, with which this databind does not load. -->
     <jackson.version>2.22.1</jackson.version>
     <jackson.annotations.version>2.22</jackson.annotations.version>
+    <!-- For the worker of "table run" alone. Iceberg brings Parquet, which does not load without a few jars of Hadoop. -->
+    <iceberg.version>1.12.0</iceberg.version>
+    <parquet.version>1.17.1</parquet.version>
+    <hadoop.version>3.5.0</hadoop.version>
+    <hadoop.guava.version>1.5.0</hadoop.guava.version>
+    <woodstox.version>7.3.0</woodstox.version>
+    <commons-collections.version>4.6.0</commons-collections.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <!-- grpc-core brings it anyway; the console and the command line write JSON with it. -->
     <gson.version>2.14.0</gson.version>
@@ -87,7 +95,7 @@
     <application.micrometer.version>1.14.4</application.micrometer.version>
     <application.protobuf.version>3.25.5</application.protobuf.version>
     <!-- JUnit tags that a plain build leaves out, as they need more than a JDK. bin/test runs what it can in its long run. -->
-    <tests.excluded>docker,soak,root,chromium,prometheus,kubernetes,kerberos,seaweedfs,serializers</tests.excluded>
+    <tests.excluded>docker,soak,root,chromium,prometheus,kubernetes,kerberos,seaweedfs,serializers,pyiceberg</tests.excluded>
     <!-- Which unit tests and which tests with real processes run, as expressions of JUnit tags. bin/test sets them. -->
     <unit.tags>any()|none()</unit.tags>
     <process.tags>any()|none()</process.tags>

@@ -122,29 +122,5 @@
         <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-inspection</artifactId><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
     </profile>
-    <!-- make release: target/bom.json lists the libraries in target/dist/lib. -->
-    <profile>
-      <id>release</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.cyclonedx</groupId>
-            <artifactId>cyclonedx-maven-plugin</artifactId>
-            <version>2.9.1</version>
-            <executions>
-              <execution>
-                <id>bill-of-materials</id><phase>package</phase><goals><goal>makeBom</goal></goals>
-                <configuration>
-                  <projectType>application</projectType>
-                  <outputFormat>json</outputFormat>
-                  <includeProvidedScope>false</includeProvidedScope>
-                  <skipAttach>true</skipAttach>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
   </profiles>
 </project>

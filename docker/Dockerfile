@@ -41,6 +41,7 @@ CMD ["broker", "start"]
 # clone: a pattern may match nothing as long as another file is copied.
 FROM common AS prebuilt
 COPY LICENSE cli/targe[t]/dist/lib /opt/lograft/lib/
+COPY LICENSE tables/targe[t]/dist /opt/lograft/lib/tables/
 ARG LOGRAFT_AOT
 USER root
 RUN lograft --prepare
@@ -51,7 +52,7 @@ WORKDIR /src
 COPY docker/java-runtime.sh docker/
 RUN docker/java-runtime.sh "$JAVA_HOME" /out/java
 COPY . .
-RUN mvn -B -q -T 2 -Dmaven.test.skip=true package -pl cli -am \
+RUN mvn -B -q -T 2 -Dmaven.test.skip=true package -pl tables -am \
     && tar -xzf "$(LOGRAFT_BUILD=never packaging/dist)" -C /out --strip-components=1
 
 FROM common

@@ -101,6 +101,16 @@ install_seaweedfs() {
   fi
 }
 
+# A reader of Iceberg tables that shares no code with their writer.
+install_pyiceberg() {
+  if ! has_pyiceberg && type -P micromamba > /dev/null; then
+    echo "Installing pyiceberg …"
+    micromamba create -y -q -p "$PWD/target/pyiceberg" -c conda-forge pyiceberg pyarrow > /dev/null
+  fi
+}
+
+has_pyiceberg() { [[ -x target/pyiceberg/bin/pyiceberg ]]; }
+
 # Confluent's serializers for Python, and protoc, for the tests of the schema registry. Debian's are too old.
 install_serializers() {
   if ! has_serializers && type -P micromamba > /dev/null; then
@@ -158,6 +168,10 @@ tags_to_leave_out() {
   if wants storage && ! type -P weed > /dev/null; then
     echo "Left out: the tests against SeaweedFS. They need its program weed, or micromamba." >&2
     tags+=,seaweedfs
+  fi
+  if wants storage && ! has_pyiceberg; then
+    echo "Left out: the tests in which pyiceberg reads tables. They need micromamba." >&2
+    tags+=,pyiceberg
   fi
   if wants kafka && ! has_serializers; then
     echo "Left out: the tests of the schema registry with unchanged serializers. They need micromamba." >&2

@@ -107,7 +107,7 @@ public record CliContext(
     }
 
     /** Fails at once where no broker answers or the topic does not exist, instead of waiting for either. */
-    void checkTopic(Lograft cluster, String topic) {
+    public void checkTopic(Lograft cluster, String topic) {
         if (cluster.admin().listTopics().stream()
                 .noneMatch(listed -> listed.name().equals(topic))) {
             try {

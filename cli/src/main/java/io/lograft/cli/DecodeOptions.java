@@ -13,7 +13,6 @@ import picocli.CommandLine.Option;
 
 /** The options of {@code consume} that choose a schema registry. */
 final class DecodeOptions {
-    private static final String SETTING = "schema.registry.url";
     private static final int PAYLOAD_BYTES_MAX = 16 << 20;
 
     @Option(
@@ -42,44 +41,10 @@ final class DecodeOptions {
             }
             return RecordDecoding.none();
         }
-        Optional<String> chosen = Optional.ofNullable(urls)
-                .or(() -> Optional.ofNullable(context.environment().get("LOGRAFT_SCHEMA_REGISTRY_URL"))
-                        .filter(variable -> !variable.isBlank()))
-                .or(() -> brokersUrls(cluster));
-        if (chosen.isEmpty() && securityDirectory != null) {
-            throw new CliFailure(CliFailure.USAGE, "--schema-registry-security needs --schema-registry URL");
-        }
-        RecordDecoder decoder = chosen.map(
-                        other -> new HttpRegistry(addresses(other), Optional.ofNullable(securityDirectory))
-                                .decoder(PAYLOAD_BYTES_MAX))
+        RecordDecoder decoder = new RegistryChoice(Optional.ofNullable(urls), Optional.ofNullable(securityDirectory))
+                .other(context, cluster)
+                .map(other -> other.decoder(PAYLOAD_BYTES_MAX))
                 .orElseGet(() -> RecordDecoder.builtIn(cluster.admin().schemas(), PAYLOAD_BYTES_MAX));
         return RecordDecoding.by(decoder, context.err());
-    }
-
-    private static List<RegistryAddress> addresses(String urls) {
-        try {
-            return RegistryAddress.parseAll(urls);
-        } catch (IllegalArgumentException e) {
-            throw new CliFailure(CliFailure.USAGE, "--schema-registry: " + e.getMessage());
-        }
-    }
-
-    /** Empty also for a user who may not read the settings of brokers, as most consumers may not. */
-    private static Optional<String> brokersUrls(Lograft cluster) {
-        List<Operations.Setting> settings;
-        try {
-            int broker = cluster.admin().describeCluster().answeredBy();
-            settings = cluster.admin().operations().brokerSettings(broker);
-        } catch (LograftException e) {
-            if (!e.code().isDenial()) {
-                throw e;
-            }
-            return Optional.empty();
-        }
-        return settings.stream()
-                .filter(setting -> setting.name().equals(SETTING))
-                .map(Operations.Setting::value)
-                .filter(value -> !value.isEmpty())
-                .findFirst();
     }
 }

@@ -1,5 +1,7 @@
 package io.lograft.cli;
 
+import io.lograft.cli.table.TableCommand;
+import io.lograft.cli.table.TableEngine;
 import io.lograft.broker.text.TerminalText;
 import io.lograft.cli.diagnostics.ClientCommand;
 import io.lograft.cli.diagnostics.DebugCommand;
@@ -116,6 +118,7 @@ public final class Main implements Callable<Integer> {
     private final ConnectionNotes notes = new ConnectionNotes();
     private Optional<Credentials> credentials = Optional.empty();
     private ToolFormat tool = ToolFormat.NONE;
+    private TableEngine tables = TableEngine.MISSING;
 
     Main(Map<String, String> environment, ResultStream out, PrintStream err, GracefulExit end) {
         this.environment = environment;
@@ -136,6 +139,7 @@ public final class Main implements Callable<Integer> {
         nouns.put("client", ClientCommand::new);
         nouns.put("transaction", TransactionCommand::new);
         nouns.put("mirror", MirrorCommand::new);
+        nouns.put("table", TableCommand::new);
         nouns.put("storage", StorageCommand::new);
         nouns.put("partition", PartitionCommand::new);
         nouns.put("cluster", ClusterCommand::new);
@@ -155,9 +159,25 @@ public final class Main implements Callable<Integer> {
     }
 
     public static void main(String[] args) {
+        runAndExit(args, TableEngine.MISSING);
+    }
+
+    /** The whole life of the process, for a main class that brings the worker of {@code table run}. */
+    public static void runAndExit(String[] args, TableEngine tables) {
         PrintStream err = new PrintStream(System.err, true, StandardCharsets.UTF_8);
         KafkaOptions.applyToCommand(System.getenv());
-        System.exit(run(args, System.getenv(), ResultStream.standard(), err));
+        int status;
+        try (GracefulExit end = new GracefulExit()) {
+            Main main = new Main(System.getenv(), ResultStream.standard(), new TextStream(err), end);
+            main.tables = tables;
+            status = main.execute(args);
+        }
+        System.exit(status);
+    }
+
+    /** The worker that this process has, for a command of it. */
+    public static TableEngine tablesOf(CommandSpec command) {
+        return ((Main) command.root().userObject()).tables;
     }
 
     /** Runs one command line and returns its exit status; never exits the JVM. */
@@ -213,7 +233,7 @@ public final class Main implements Callable<Integer> {
         CommandLine commandLine = new CommandLine(this);
         Map<String, Supplier<Object>> nouns = nouns();
         String asked = IntStream.range(0, args.length)
-                .filter(at -> at == 0 || !List.of("--security", "--profile").contains(args[at - 1]))
+                .filter(at -> at == 0 || !List.of("--security", "--profile", "--output", "-o").contains(args[at - 1]))
                 .mapToObj(at -> args[at])
                 .filter(nouns::containsKey)
                 .findFirst()
@@ -225,6 +245,8 @@ public final class Main implements Callable<Integer> {
         });
         // Credentials come from Kafka's commands, which know no files of arguments.
         commandLine.setExpandAtFiles(credentials.isEmpty());
+        // "table" is a noun, and also a value of --output.
+        commandLine.setAllowSubcommandsAsOptionParameters(true);
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
         commandLine.registerConverter(Acks.class, Main::acks);
         return commandLine;

@@ -374,7 +374,11 @@ public final class ConsumerRuntime {
     }
 
     private void report(Lane lane, Failure failure) {
-        chunks.add(new FetchedChunk(lane.partition, lane.generation, null, -1, -1, failure));
+        // The broker says where the logs diverge, but the application must also know in which partition to seek.
+        Failure named = failure.code() == ErrorCode.LOG_TRUNCATED
+                ? new Failure(failure.code(), "partition " + lane.partition + ": " + failure.message())
+                : failure;
+        chunks.add(new FetchedChunk(lane.partition, lane.generation, null, -1, -1, named));
     }
 
     private FetchPosition position(Lane lane, ReaderEffect.Assign assign) {

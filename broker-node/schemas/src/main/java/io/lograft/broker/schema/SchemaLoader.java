@@ -61,8 +61,11 @@ final class SchemaLoader {
     }
 
     ParsedSchema forEncoding(SchemaVersion version) throws IOException {
-        String title = "schema " + version.id();
-        SchemaLookup.Found found = SchemaLookup.Found.under(version.subject(), version.definition());
+        return whole(SchemaLookup.Found.under(version.subject(), version.definition()), "schema " + version.id());
+    }
+
+    /** Also follows the references of a JSON Schema. */
+    ParsedSchema whole(SchemaLookup.Found found, String title) throws IOException {
         addReferences(found, title);
         try {
             return SchemaParser.ofStored(

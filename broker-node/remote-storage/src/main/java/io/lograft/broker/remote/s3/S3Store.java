@@ -1,5 +1,7 @@
 package io.lograft.broker.remote.s3;
 
+import java.util.Optional;
+import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.S3Access;
 import io.lograft.broker.remote.store.StoreException;
@@ -44,6 +46,7 @@ public final class S3Store implements ObjectStore {
     /** The size that the time limit assumes for an object of unknown size. */
     private static final int WHOLE_OBJECT_BYTES = 16 << 20;
 
+    private static final int PRECONDITION_FAILED = 412;
     private static final int RANGE_NOT_SATISFIABLE = 416;
     private static final int NOT_IMPLEMENTED = 501;
 
@@ -69,7 +72,7 @@ public final class S3Store implements ObjectStore {
     private final S3Client s3;
 
     /** Sends no request. The URL and the access must have passed {@link S3Access#faultWith}. */
-    public static ObjectStore open(String url, S3Access access) {
+    public static S3Store open(String url, S3Access access) {
         return new S3Store(
                 BucketAddress.at(url, access), System.getenv(), AwsClients.http(access.proxy()), AwsClients.CALL_MAX);
     }
@@ -84,26 +87,41 @@ public final class S3Store implements ObjectStore {
 
     @Override
     public void put(String key, List<ByteBuffer> parts) throws StoreException {
+        put(key, parts, null);
+    }
+
+    /** Returns false if the key exists. A store that does not know {@code If-None-Match} may replace the object. */
+    public boolean putIfAbsent(String key, List<ByteBuffer> parts) throws StoreException {
+        return put(key, parts, "*");
+    }
+
+    private boolean put(String key, List<ByteBuffer> parts, String ifNoneMatch) throws StoreException {
         String name = name(key);
         long sizeBytes = parts.stream().mapToLong(ByteBuffer::remaining).sum();
         RequestBody body =
                 RequestBody.fromContentProvider(() -> new PartsStream(parts), sizeBytes, "application/octet-stream");
         String md5 = md5(parts);
-        String tag = call(
-                Action.WRITE,
-                key,
-                sizeBytes,
-                options -> s3.putObject(
-                                put -> put.bucket(bucket.name())
-                                        .key(name)
-                                        .contentMD5(md5)
-                                        .overrideConfiguration(options),
-                                body)
-                        .eTag());
+        Optional<PutObjectResponse> stored = call(Action.WRITE, key, sizeBytes, options -> {
+            try {
+                return Optional.of(s3.putObject(
+                        put -> put.bucket(bucket.name())
+                                .key(name)
+                                .contentMD5(md5)
+                                .ifNoneMatch(ifNoneMatch)
+                                .overrideConfiguration(options),
+                        body));
+            } catch (S3Exception refusal) {
+                if (ifNoneMatch != null && refusal.statusCode() == PRECONDITION_FAILED) {
+                    return Optional.empty();
+                }
+                throw refusal;
+            }
+        });
         // A web server that answers 200 to everything has stored nothing, and the broker would delete its own copy.
-        if (tag == null) {
+        if (stored.isPresent() && stored.get().eTag() == null) {
             throw unavailable(Action.WRITE, key, S3Failures.NOT_S3);
         }
+        return stored.isPresent();
     }
 
     private static String md5(List<ByteBuffer> parts) {

@@ -57,6 +57,11 @@ public final class JsonSchema extends ParsedSchema {
         }
     }
 
+    /** The schema with its references as one document of draft 2020-12, in which each {@code $ref} is a local pointer. */
+    public JsonNode joined() {
+        return documents.joined().deepCopy();
+    }
+
     @Override
     public int ownChars() {
         return Math.max(text.length(), documents.chars());

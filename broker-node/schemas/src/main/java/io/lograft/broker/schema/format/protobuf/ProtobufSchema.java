@@ -128,8 +128,17 @@ public final class ProtobufSchema extends ParsedSchema implements PayloadSchema 
 
     @Override
     public Rendering render(SchemaEnvelope envelope, int jsonCharsMax) throws IOException {
-        Message message = ProtobufMessage.fitting(file, envelope, ProtobufWire.Purpose.DECODING)
+        return render(messageOf(envelope), jsonCharsMax);
+    }
+
+    /** Throws if the payload does not fit the schema to its last byte. */
+    public Message messageOf(SchemaEnvelope envelope) throws IOException {
+        return ProtobufMessage.fitting(file, envelope, ProtobufWire.Purpose.DECODING)
                 .parsed();
+    }
+
+    /** The JSON of such a message, or of one within it. */
+    public Rendering render(Message message, int jsonCharsMax) throws IOException {
         LimitedText json = new LimitedText(jsonCharsMax);
         try {
             PackedMessages packed = new PackedMessages(file, types());

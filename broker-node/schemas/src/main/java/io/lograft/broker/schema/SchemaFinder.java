@@ -1,0 +1,44 @@
+package io.lograft.broker.schema;
+
+import io.lograft.broker.schema.format.DecodeException;
+import io.lograft.broker.schema.format.ParsedSchema;
+import io.lograft.broker.schema.format.SchemaEnvelope;
+import io.lograft.client.SchemaAdmin;
+import io.lograft.model.SchemaVersion;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * Fetches whole schemas, for a client that needs their types. It keeps nothing. The methods throw {@link
+ * DecodeException} if a schema is unusable, and another IOException if the registry fails.
+ */
+public final class SchemaFinder {
+    private final SchemaLookup lookup;
+
+    private SchemaFinder(SchemaLookup lookup) {
+        this.lookup = lookup;
+    }
+
+    public static SchemaFinder builtIn(SchemaAdmin schemas) {
+        return new SchemaFinder(new BuiltInLookup(schemas));
+    }
+
+    public static SchemaFinder of(SchemaRegistry other) {
+        return new SchemaFinder(new RestLookup(other));
+    }
+
+    /** The subject tells the registry in which context to look. */
+    public Optional<ParsedSchema> byId(SchemaEnvelope envelope, String subject) throws IOException {
+        return parsed(lookup.byId(envelope, subject), "schema " + envelope.schemaId());
+    }
+
+    public Optional<ParsedSchema> newest(String subject) throws IOException {
+        return parsed(lookup.byVersion(subject, SchemaVersion.LATEST), "subject '" + subject + "'");
+    }
+
+    private Optional<ParsedSchema> parsed(Optional<SchemaLookup.Found> found, String title) throws IOException {
+        return found.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new SchemaLoader(lookup, System::nanoTime).whole(found.get(), title));
+    }
+}

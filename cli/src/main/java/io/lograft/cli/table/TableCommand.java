@@ -1,0 +1,11 @@
+package io.lograft.cli.table;
+
+import io.lograft.cli.NounCommand;
+import picocli.CommandLine.Command;
+
+/** {@code table …}. */
+@Command(
+        name = "table",
+        description = "Write topics to Apache Iceberg tables, and show how far they are.",
+        subcommands = {RunTableCommand.class, TableStatusCommand.class})
+public final class TableCommand extends NounCommand {}

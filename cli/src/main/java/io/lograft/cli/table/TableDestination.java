@@ -1,0 +1,58 @@
+package io.lograft.cli.table;
+
+import io.lograft.cli.CliFailure;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Where the tables of a worker are.
+ *
+ * @param url {@code s3://BUCKET/PREFIX} or {@code file:///DIR}, without a last slash; empty if the catalog chooses
+ * @param catalog the URL of a REST catalog
+ */
+public record TableDestination(Optional<String> url, Optional<String> catalog, String namespace) {
+    public static final String FILE = "file://";
+    static final String GROUP_PREFIX = "lograft-table-";
+
+    /** From the values of options, which may be null. */
+    static TableDestination of(String to, String catalog, String namespace) {
+        if (catalog != null && !catalog.matches("https?://[^\\s/@]+(/\\S*)?")) {
+            throw new CliFailure(CliFailure.USAGE, "--catalog must be an http:// or https:// URL without a password");
+        }
+        return new TableDestination(
+                Optional.ofNullable(to).map(TableDestination::urlOf),
+                Optional.ofNullable(catalog).map(TableDestination::withoutLastSlash),
+                namespace);
+    }
+
+    private static String urlOf(String to) {
+        if (to.matches("s3://[^/]+(/.*)?")) {
+            return withoutLastSlash(to).replaceAll("(?<!:)/{2,}", "/");
+        }
+        if (to.isEmpty() || (to.contains("://") && !to.startsWith(FILE + "/"))) {
+            throw new CliFailure(CliFailure.USAGE, "--to must be a directory, file:///DIR or s3://BUCKET/PREFIX");
+        }
+        return withoutLastSlash(
+                FILE + Path.of(to.replaceFirst("^file:(//)?", "")).toAbsolutePath().normalize());
+    }
+
+    private static String withoutLastSlash(String url) {
+        return url.replaceFirst("(?<=[^/:])/+$", "");
+    }
+
+    /** Workers with the same destination form one group, unless they name another. */
+    String usualGroup() {
+        String identity = catalog.map(address -> address + " " + namespace).orElseGet(url::orElseThrow);
+        return GROUP_PREFIX
+                + UUID.nameUUIDFromBytes(identity.getBytes(StandardCharsets.UTF_8))
+                        .toString()
+                        .substring(0, 8);
+    }
+
+    /** What a reader opens: the table's name in the catalog, or else its location. */
+    public String nameOf(String topic) {
+        return catalog.isPresent() ? namespace + "." + topic : url.orElseThrow() + "/" + topic;
+    }
+}

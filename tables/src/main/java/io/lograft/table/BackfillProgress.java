@@ -1,0 +1,52 @@
+package io.lograft.table;
+
+import io.lograft.cli.Progress;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Locale;
+
+/** Shows how far the tables are with the records that they lacked at first. Owned by: the command's thread. */
+final class BackfillProgress implements AutoCloseable {
+    private static final Duration LINE_INTERVAL = Duration.ofSeconds(5);
+
+    private final PrintStream err;
+
+    /** Null while there is no backfill. */
+    private Progress progress;
+
+    private long lineAtNs;
+
+    BackfillProgress(PrintStream err) {
+        this.err = err;
+    }
+
+    void show(Collection<TableTask> tasks) {
+        long total = tasks.stream().mapToLong(TableTask::backlog).sum();
+        long done = Math.max(0, total - tasks.stream().mapToLong(TableTask::backlogLeft).sum());
+        long nowNs = System.nanoTime();
+        if (progress == null && done < total) {
+            progress = Progress.ofRecords("backfill", total, err);
+            lineAtNs = nowNs;
+        }
+        if (progress == null) {
+            return;
+        }
+        boolean hasLine = done == total || nowNs - lineAtNs >= 0;
+        String line = String.format(
+                Locale.ROOT, "backfill: %,d of %,d records (%d %%)", done, total, done * 100 / Math.max(1, total));
+        progress.show(done, total, "", hasLine ? line : null);
+        lineAtNs = hasLine ? nowNs + LINE_INTERVAL.toNanos() : lineAtNs;
+        if (done == total) {
+            close();
+        }
+    }
+
+    @Override
+    public void close() {
+        if (progress != null) {
+            progress.close();
+            progress = null;
+        }
+    }
+}

@@ -1,0 +1,19 @@
+package io.lograft.table;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import java.util.List;
+import org.slf4j.LoggerFactory;
+
+/** Iceberg logs a stack trace for each retry. The worker reports failures itself, in one line. */
+final class LibraryLogs {
+    private LibraryLogs() {}
+
+    static void quieten() {
+        if (System.getProperty("logback.configurationFile") == null) {
+            for (String library : List.of("org.apache.iceberg", "org.apache.parquet", "org.apache.hadoop")) {
+                ((Logger) LoggerFactory.getLogger(library)).setLevel(Level.OFF);
+            }
+        }
+    }
+}

@@ -1,0 +1,148 @@
+package io.lograft.table;
+
+import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.Result;
+import io.lograft.cli.Table;
+import io.lograft.cli.table.TableJob;
+import io.lograft.cli.table.TableNote;
+import io.lograft.client.Lograft;
+import io.lograft.table.commit.CommitCore;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Runs a task for each topic that the group gives this worker, and publishes their reports. Owned by: the command's thread. */
+final class TableWorker {
+    private static final Duration TURN = Duration.ofMillis(100);
+
+    /** How long the last commits may take after a signal. */
+    private static final Duration STOP_WAIT = Duration.ofSeconds(25);
+
+    private record Running(TableTask task, Thread thread) {}
+
+    private record Written(String topic, String table, long rows, long errorRows) {}
+
+    private final TableSetup setup;
+    private final TableJob job;
+    private final WorkerGroup group;
+    private final Map<String, Running> running = new TreeMap<>();
+    private final Map<String, CommitCore> cores = new HashMap<>();
+    private volatile boolean isSignalled;
+
+    private TableWorker(TableSetup setup, WorkerGroup group) {
+        this.setup = setup;
+        this.job = setup.job();
+        this.group = group;
+    }
+
+    static Result run(TableJob job, CliContext context) throws IOException {
+        try (Lograft cluster = context.connect();
+                TableSetup setup = TableSetup.of(job, context, cluster);
+                WorkerGroup group = new WorkerGroup(cluster, job);
+                BackfillProgress progress = new BackfillProgress(context.err())) {
+            TableWorker worker = new TableWorker(setup, group);
+            context.end().onSignal(() -> worker.isSignalled = true, STOP_WAIT, () -> {});
+            return worker.work(progress);
+        }
+    }
+
+    private Result work(BackfillProgress progress) {
+        try {
+            // A job must not depend on a member that may be dead, so it writes all its topics. The commit fences it.
+            if (job.isUntilEnd()) {
+                job.topics().forEach(this::start);
+            }
+            while (!(isEnding() && running.values().stream().noneMatch(one -> one.thread().isAlive()))) {
+                Set<String> assigned = group.serve(TURN);
+                if (isSignalled) {
+                    tasks().forEach(TableTask::stop);
+                } else if (!job.isUntilEnd()) {
+                    follow(assigned);
+                }
+                running.forEach((topic, one) -> {
+                    if (assigned.contains(topic)) {
+                        group.publish(topic, one.task().report());
+                    }
+                });
+                progress.show(tasks());
+            }
+            progress.show(tasks());
+            publishLastReports();
+            return result();
+        } finally {
+            tasks().forEach(TableTask::stop);
+        }
+    }
+
+    private boolean isEnding() {
+        return isSignalled || job.isUntilEnd();
+    }
+
+    /** A task that has died by itself stays, with its reason. */
+    private void follow(Set<String> assigned) {
+        running.forEach((topic, one) -> {
+            if (!assigned.contains(topic)) {
+                one.task().stop();
+            }
+        });
+        running.values().removeIf(one -> one.task().isStopping() && !one.thread().isAlive());
+        assigned.stream().filter(topic -> !running.containsKey(topic)).forEach(this::start);
+    }
+
+    private void start(String topic) {
+        CommitCore core = cores.computeIfAbsent(topic, first -> new CommitCore(job.adoption(), job.acceptsGaps()));
+        TableTask task = new TableTask(setup, topic, core);
+        running.put(
+                topic,
+                new Running(task, Thread.ofPlatform().daemon().name("table " + topic).start(task)));
+    }
+
+    /** A rebalance may have to wait for the session of a killed worker. */
+    private void publishLastReports() {
+        Duration patience = isSignalled ? Duration.ofSeconds(2) : WorkerGroup.SESSION.plusSeconds(5);
+        long startNs = System.nanoTime();
+        while (!running.entrySet().stream()
+                .allMatch(one -> group.publish(one.getKey(), one.getValue().task().report()))) {
+            if (System.nanoTime() - startNs > patience.toNanos()) {
+                setup.warnings()
+                        .accept("table status may be out of date, because group " + job.group()
+                                + " has not taken the last offsets"
+                                + group.failure()
+                                        .map(failure -> ": " + failure.getMessage())
+                                        .orElse(""));
+                return;
+            }
+            group.serve(TURN);
+        }
+    }
+
+    private Result result() {
+        List<Written> tables = running.entrySet().stream()
+                .map(one -> {
+                    TableNote note = one.getValue().task().report().note();
+                    return new Written(one.getKey(), note.table(), note.rows(), note.errorRows());
+                })
+                .toList();
+        Table text = new Table("TOPIC", "ROWS", "ERRORS", "TABLE");
+        tables.forEach(one -> text.row(one.topic(), one.rows(), one.errorRows(), one.table()));
+        return Result.of(tables, text).then(this::failUnlessAtEnd);
+    }
+
+    private void failUnlessAtEnd() {
+        running.forEach((topic, one) -> {
+            if (job.isUntilEnd() && !isSignalled && !one.task().isAtEnd()) {
+                throw new CliFailure(
+                        "TABLE_STOPPED", topic + ": " + one.task().report().note().reason());
+            }
+        });
+    }
+
+    private List<TableTask> tasks() {
+        return running.values().stream().map(Running::task).toList();
+    }
+}

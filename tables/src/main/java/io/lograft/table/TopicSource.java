@@ -1,0 +1,135 @@
+package io.lograft.table;
+
+import io.lograft.client.Consumer;
+import io.lograft.client.ConsumerOptions;
+import io.lograft.client.ConsumerRecord;
+import io.lograft.client.Lograft;
+import io.lograft.client.LograftException;
+import io.lograft.client.OffsetAndMetadata;
+import io.lograft.client.OffsetReset;
+import io.lograft.client.TopicDescription;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Isolation;
+import io.lograft.model.TopicPartition;
+import io.lograft.table.commit.ReadMark;
+import io.lograft.table.commit.TopicFacts;
+import io.lograft.table.commit.TopicOrigin;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Describes one topic, and reads its committed records. Owned by: the table's thread. */
+final class TopicSource implements AutoCloseable {
+    private static final Pattern DIVERGENCE = Pattern.compile("partition \\S+-(\\d+): .* diverge at (\\d+)");
+
+    /** The first offset of a partition at which it differs from what was read. */
+    record Divergence(int partition, long offset) {
+        static Optional<Divergence> in(LograftException failure) {
+            Matcher numbers = DIVERGENCE.matcher(failure.reason());
+            return failure.code() == ErrorCode.LOG_TRUNCATED && numbers.find()
+                    ? Optional.of(new Divergence(Integer.parseInt(numbers.group(1)), Long.parseLong(numbers.group(2))))
+                    : Optional.empty();
+        }
+    }
+
+    private final Lograft cluster;
+    private final String topic;
+    private final ConsumerOptions options;
+
+    /** Null while nothing is read. */
+    private Consumer consumer;
+
+    private TopicOrigin readOrigin;
+
+    TopicSource(Lograft cluster, String topic, long prefetchBytes) {
+        this.cluster = cluster;
+        this.topic = topic;
+        this.options = ConsumerOptions.builder()
+                .isolation(Isolation.COMMITTED)
+                .offsetReset(OffsetReset.ERROR)
+                .prefetchBytes(prefetchBytes)
+                .pollRecordsMax(500)
+                .build();
+    }
+
+    TopicFacts describe() {
+        String clusterId = cluster.admin().describeCluster().clusterId();
+        TopicDescription described = cluster.admin().describeTopic(topic);
+        Map<Integer, TopicFacts.Log> logs = new HashMap<>();
+        for (TopicDescription.Partition partition : described.partitions()) {
+            partition
+                    .log()
+                    .ifPresent(log -> logs.put(
+                            partition.number(),
+                            new TopicFacts.Log(
+                                    log.logStart(), log.lastStableOffset(), log.gaps(), partition.lastUncleanEpoch())));
+        }
+        return new TopicFacts(
+                new TopicOrigin(clusterId, described.id().toString()),
+                described.partitions().size(),
+                logs);
+    }
+
+    /** Empty if the topic does not exist. */
+    Optional<TopicOrigin> origin() {
+        try {
+            return Optional.of(describe().origin());
+        } catch (LograftException failure) {
+            if (failure.code() == ErrorCode.UNKNOWN_TOPIC) {
+                return Optional.empty();
+            }
+            throw failure;
+        }
+    }
+
+    /** Keeps what was fetched ahead if reading continues where it was. */
+    void startAt(TopicOrigin origin, Map<Integer, ReadMark> start) {
+        if (consumer != null && origin.equals(readOrigin) && marks().equals(start)) {
+            return;
+        }
+        close();
+        readOrigin = origin;
+        consumer = cluster.consumer(options);
+        consumer.assign(start.keySet().stream()
+                .map(partition -> new TopicPartition(topic, partition))
+                .toList());
+        start.forEach(this::seek);
+    }
+
+    void seek(int partition, ReadMark mark) {
+        consumer.seek(new TopicPartition(topic, partition), new OffsetAndMetadata(mark.offset(), mark.epoch(), ""));
+    }
+
+    List<ConsumerRecord> poll(Duration timeout) {
+        return consumer.poll(timeout);
+    }
+
+    /** These also pass the markers of transactions, and aborted records. */
+    Map<Integer, ReadMark> marks() {
+        Map<Integer, ReadMark> marks = new HashMap<>();
+        consumer.positions()
+                .forEach((partition, at) -> marks.put(partition.partition(), new ReadMark(at.offset(), at.leaderEpoch())));
+        return marks;
+    }
+
+    /** A failure of a broker's disk or of remote storage, which the consumer retries by itself. */
+    Optional<String> readFailure() {
+        return consumer.assignment().stream()
+                .flatMap(partition -> consumer.readFailure(partition).stream())
+                .map(LograftException::getMessage)
+                .findFirst();
+    }
+
+    /** The next {@link #startAt} reads with a new consumer. */
+    @Override
+    public void close() {
+        if (consumer != null) {
+            consumer.close();
+            consumer = null;
+        }
+    }
+}

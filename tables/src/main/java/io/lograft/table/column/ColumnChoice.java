@@ -1,0 +1,136 @@
+package io.lograft.table.column;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.apache.iceberg.types.Type;
+import org.apache.iceberg.types.Types.NestedField;
+
+/**
+ * Chooses the column of each field of one struct. Used for one struct of one schema.
+ *
+ * <p>A field takes the first of the names {@code amount}, {@code amount__double}, {@code amount__double_2} and so on
+ * that is free, or whose column can hold it. A column's comment says which Protobuf field it began with, and whether it
+ * has JSON text. So the table alone determines the choice, and every worker makes the same.
+ */
+final class ColumnChoice {
+    private static final String JSON_DOC = "JSON text";
+
+    private final Map<String, NestedField> byName = new HashMap<>();
+    private final List<NestedField> columns;
+    private final Predicate<String> isReserved;
+
+    /** In lower case, because most engines ignore the case of names. */
+    private final Set<String> taken = new HashSet<>();
+
+    private final Set<String> chosen = new HashSet<>();
+
+    ColumnChoice(List<NestedField> columns, Predicate<String> isReserved) {
+        this.columns = columns;
+        this.isReserved = isReserved;
+        for (NestedField column : columns) {
+            byName.put(column.name(), column);
+            taken.add(column.name().toLowerCase(Locale.ROOT));
+        }
+    }
+
+    /** The name of the field's column, which may not exist yet. */
+    String nameOf(ValueShape.Field field) {
+        String name = byNumber(field).orElseGet(() -> byName(field));
+        chosen.add(name);
+        taken.add(name.toLowerCase(Locale.ROOT));
+        return name;
+    }
+
+    private Optional<String> byNumber(ValueShape.Field field) {
+        return field.message().isEmpty()
+                ? Optional.empty()
+                : columns.stream()
+                        .filter(column -> docOf(column).contains(numberText(field)) && holds(column, field))
+                        .map(NestedField::name)
+                        .findFirst();
+    }
+
+    private String byName(ValueShape.Field field) {
+        // A dot separates the names of nested columns. This is Iceberg's own escape for it.
+        String plain = field.name().isEmpty() ? "_" : field.name().replace(".", "_x2E");
+        for (int attempt = 0; ; attempt++) {
+            String name = attempt == 0 ? plain : plain + "__" + label(field.shape()) + (attempt == 1 ? "" : "_" + attempt);
+            String lower = name.toLowerCase(Locale.ROOT);
+            NestedField column = byName.get(name);
+            boolean isUsable = column == null ? !taken.contains(lower) : holds(column, field) && !isOfSibling(column, field);
+            if (isUsable && !isReserved.test(lower)) {
+                return name;
+            }
+        }
+    }
+
+    /** After a rename, a new field of the message may have got the old name. */
+    private static boolean isOfSibling(NestedField column, ValueShape.Field field) {
+        return !field.message().isEmpty()
+                && docOf(column).contains(" of " + field.message() + ")")
+                && !docOf(column).contains(numberText(field));
+    }
+
+    private boolean holds(NestedField column, ValueShape.Field field) {
+        return !chosen.contains(column.name())
+                && docOf(column).contains(JSON_DOC) == isJson(field.shape())
+                && holds(column.type(), field.shape());
+    }
+
+    /** Also true if the type can be widened. A struct can gain any field. */
+    private static boolean holds(Type type, ValueShape shape) {
+        return switch (shape) {
+            case ValueShape.Scalar scalar ->
+                type.isPrimitiveType()
+                        && (ScalarWidths.includes(type.asPrimitiveType(), scalar.type())
+                                || ScalarWidths.includes(scalar.type(), type.asPrimitiveType()));
+            case ValueShape.AsJson json -> type.equals(ValueShape.STRING.type());
+            case ValueShape.Struct struct -> type.isStructType();
+            case ValueShape.ListOf list ->
+                type.isListType() && holds(type.asListType().elementType(), list.element());
+            case ValueShape.MapOf map ->
+                type.isMapType()
+                        && type.asMapType().keyType().equals(map.key().type())
+                        && holds(type.asMapType().valueType(), map.value());
+        };
+    }
+
+    private static boolean isJson(ValueShape shape) {
+        return switch (shape) {
+            case ValueShape.ListOf list -> isJson(list.element());
+            case ValueShape.MapOf map -> isJson(map.value());
+            default -> shape instanceof ValueShape.AsJson;
+        };
+    }
+
+    private static String label(ValueShape shape) {
+        return switch (shape) {
+            case ValueShape.Scalar scalar -> scalar.type().toString().replaceFirst("\\(.*", "");
+            case ValueShape.AsJson json -> "json";
+            case ValueShape.Struct struct -> "struct";
+            case ValueShape.ListOf list -> "list";
+            case ValueShape.MapOf map -> "map";
+        };
+    }
+
+    /** The comment of a new column, or null. */
+    static String docFor(ValueShape.Field field) {
+        String doc = (isJson(field.shape()) ? JSON_DOC + " " : "") + (field.message().isEmpty() ? "" : numberText(field));
+        return doc.isEmpty() ? null : doc.strip();
+    }
+
+    private static String numberText(ValueShape.Field field) {
+        return "(field " + field.number() + " of " + field.message() + ")";
+    }
+
+    private static String docOf(NestedField column) {
+        return Objects.requireNonNullElse(column.doc(), "");
+    }
+}

@@ -1,0 +1,130 @@
+package io.lograft.table.column;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.apache.iceberg.Schema;
+import org.apache.iceberg.data.GenericRecord;
+import org.apache.iceberg.types.Type;
+import org.apache.iceberg.types.Types;
+
+/** How the values of one shape become rows of one version of a table's schema. */
+public final class ColumnMapping {
+    private static final Predicate<String> NONE_RESERVED = name -> false;
+
+    private final List<ColumnChange> changes = new ArrayList<>();
+    private final UnaryOperator<Object> toRow;
+
+    /** Counts the new fields. It also gives them ids, which the table replaces. */
+    private int addedCount;
+
+    public ColumnMapping(Schema table, ValueShape.Struct shape) {
+        toRow = struct(ColumnChange.TOP, table.asStruct(), shape, RecordColumns::isReserved);
+    }
+
+    /** What the table needs for this shape. After making these changes, map the shape again. */
+    public List<ColumnChange> changes() {
+        return List.copyOf(changes);
+    }
+
+    /** How many fields the changes add, counting nested ones. */
+    public int addedCount() {
+        return addedCount;
+    }
+
+    /** A row in which all other columns are null. */
+    public GenericRecord rowOf(Object[] values) {
+        if (!changes.isEmpty()) {
+            throw new IllegalStateException("the table still needs " + changes);
+        }
+        return (GenericRecord) toRow.apply(values);
+    }
+
+    private record Slot(int index, int position, UnaryOperator<Object> conversion) {}
+
+    private UnaryOperator<Object> struct(
+            int id, Types.StructType type, ValueShape.Struct shape, Predicate<String> isReserved) {
+        ColumnChoice choice = new ColumnChoice(type.fields(), isReserved);
+        List<Slot> slots = new ArrayList<>();
+        for (int index = 0; index < shape.fields().size(); index++) {
+            ValueShape.Field field = shape.fields().get(index);
+            String name = choice.nameOf(field);
+            Types.NestedField column = type.field(name);
+            if (column == null) {
+                addedCount++;
+                changes.add(new ColumnChange.Add(id, name, newType(field.shape()), ColumnChoice.docFor(field)));
+            } else {
+                slots.add(new Slot(index, type.fields().indexOf(column), conversion(column, field.shape())));
+            }
+        }
+        GenericRecord empty = GenericRecord.create(type);
+        return value -> {
+            Object[] values = (Object[]) value;
+            GenericRecord row = empty.copy();
+            for (Slot slot : slots) {
+                row.set(slot.position(), converted(values[slot.index()], slot.conversion()));
+            }
+            return row;
+        };
+    }
+
+    private UnaryOperator<Object> conversion(Types.NestedField column, ValueShape shape) {
+        Type type = column.type();
+        return switch (shape) {
+            case ValueShape.Scalar scalar -> {
+                if (!ScalarWidths.includes(type.asPrimitiveType(), scalar.type())) {
+                    changes.add(new ColumnChange.Widen(column.fieldId(), scalar.type()));
+                }
+                yield ScalarWidths.conversion(type, scalar.type());
+            }
+            case ValueShape.AsJson json -> UnaryOperator.identity();
+            case ValueShape.Struct struct -> struct(column.fieldId(), type.asStructType(), struct, NONE_RESERVED);
+            case ValueShape.ListOf list ->
+                ofList(conversion(type.asListType().fields().getFirst(), list.element()));
+            case ValueShape.MapOf map ->
+                ofMap(conversion(type.asMapType().fields().getLast(), map.value()));
+        };
+    }
+
+    private static UnaryOperator<Object> ofList(UnaryOperator<Object> ofElement) {
+        return value -> {
+            List<Object> elements = new ArrayList<>(((List<?>) value).size());
+            ((List<?>) value).forEach(element -> elements.add(converted(element, ofElement)));
+            return elements;
+        };
+    }
+
+    private static UnaryOperator<Object> ofMap(UnaryOperator<Object> ofValue) {
+        return value -> {
+            Map<Object, Object> entries = new LinkedHashMap<>();
+            ((Map<?, ?>) value).forEach((key, inner) -> entries.put(key, converted(inner, ofValue)));
+            return entries;
+        };
+    }
+
+    private static Object converted(Object value, UnaryOperator<Object> conversion) {
+        return value == null ? null : conversion.apply(value);
+    }
+
+    private Type newType(ValueShape shape) {
+        return switch (shape) {
+            case ValueShape.Scalar scalar -> scalar.type();
+            case ValueShape.AsJson json -> ValueShape.STRING.type();
+            case ValueShape.ListOf list -> Types.ListType.ofOptional(++addedCount, newType(list.element()));
+            case ValueShape.MapOf map ->
+                Types.MapType.ofOptional(++addedCount, ++addedCount, map.key().type(), newType(map.value()));
+            case ValueShape.Struct struct -> {
+                ColumnChoice choice = new ColumnChoice(List.of(), NONE_RESERVED);
+                List<Types.NestedField> fields = new ArrayList<>();
+                for (ValueShape.Field field : struct.fields()) {
+                    fields.add(Types.NestedField.optional(
+                            ++addedCount, choice.nameOf(field), newType(field.shape()), ColumnChoice.docFor(field)));
+                }
+                yield Types.StructType.of(fields);
+            }
+        };
+    }
+}

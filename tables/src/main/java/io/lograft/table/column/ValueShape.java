@@ -1,0 +1,50 @@
+package io.lograft.table.column;
+
+import java.util.List;
+import org.apache.iceberg.types.Type;
+import org.apache.iceberg.types.Types;
+
+/**
+ * The type of a decoded value, in any format. Every value may be null. A scalar's value has the class that Iceberg's
+ * generic records use, a struct's is an array in the order of its fields, and the others' are a List and a Map.
+ */
+public sealed interface ValueShape {
+    Scalar BOOLEAN = new Scalar(Types.BooleanType.get());
+    Scalar INT = new Scalar(Types.IntegerType.get());
+    Scalar LONG = new Scalar(Types.LongType.get());
+    Scalar FLOAT = new Scalar(Types.FloatType.get());
+    Scalar DOUBLE = new Scalar(Types.DoubleType.get());
+    Scalar STRING = new Scalar(Types.StringType.get());
+    Scalar BINARY = new Scalar(Types.BinaryType.get());
+    Scalar INSTANT = new Scalar(Types.TimestampType.withZone());
+    ValueShape JSON = new AsJson();
+
+    record Scalar(Type.PrimitiveType type) implements ValueShape {}
+
+    /** A recursive, empty or open-ended part. Its value is a String. */
+    record AsJson() implements ValueShape {}
+
+    /** It has at least one field, because Parquet cannot write an empty group. */
+    record Struct(List<Field> fields) implements ValueShape {}
+
+    record ListOf(ValueShape element) implements ValueShape {}
+
+    record MapOf(Scalar key, ValueShape value) implements ValueShape {}
+
+    /**
+     * A field of a struct.
+     *
+     * @param message the Protobuf message that has the field; empty in the other formats
+     * @param number its number in that message
+     */
+    record Field(String name, ValueShape shape, String message, int number) {
+        public Field(String name, ValueShape shape) {
+            this(name, shape, "", 0);
+        }
+    }
+
+    /** The columns of a whole value: its fields, or else one column of this name. */
+    static Struct asColumns(ValueShape shape) {
+        return shape instanceof Struct struct ? struct : new Struct(List.of(new Field("value", shape)));
+    }
+}

@@ -1,0 +1,177 @@
+package io.lograft.table.commit;
+
+import io.lograft.cli.table.TableJob.Adoption;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Decides the rounds of one table. Owned by: the table's thread.
+ *
+ * <p>A round is {@link #begin}, any number of {@link #reached} and {@link #diverged}, and {@link #end}. The core is not
+ * told what became of a commit. It may have been made, refused, left unanswered, or confirmed and then lost, and in
+ * each case the next round begins at the position that the table has.
+ */
+public final class CommitCore {
+    /** How a round begins. */
+    public sealed interface Start {}
+
+    public record ReadFrom(Map<Integer, ReadMark> marks) implements Start {}
+
+    /** The obstacle passes by itself. */
+    public record Wait(String reason) implements Start {}
+
+    /** Reading on could lose or double records, so a person must decide. */
+    public record Stop(String reason) implements Start {}
+
+    private final boolean acceptsGaps;
+
+    /** Ends once the table has this topic's origin, so that a worker does not take the table back from another. */
+    private Optional<Adoption> adoption;
+
+    private TablePosition stored;
+    private TopicOrigin origin;
+    private final Map<Integer, ReadMark> marks = new TreeMap<>();
+    private final List<String> notes = new ArrayList<>();
+
+    /** The notes of partitions that have been read again from an earlier offset, but have not had a record since. */
+    private final Map<Integer, String> divergences = new HashMap<>();
+
+    public CommitCore(Optional<Adoption> adoption, boolean acceptsGaps) {
+        this.adoption = adoption;
+        this.acceptsGaps = acceptsGaps;
+    }
+
+    /** Forgets the round before. The position must have been loaded from the table just now. */
+    public Start begin(TablePosition position, TopicFacts topic) {
+        stored = position;
+        origin = topic.origin();
+        marks.clear();
+        notes.clear();
+        divergences.clear();
+        if (origin.equals(stored.origin())) {
+            adoption = Optional.empty();
+            marks.putAll(stored.marks());
+        } else if (!adopt()) {
+            return new Stop("the table was written from " + stored.origin() + ", but this is " + origin + "; "
+                    + adviceOnAdoption());
+        }
+        if (marks.isEmpty()) {
+            return beginAtFirstRecords(topic);
+        }
+        if (marks.size() > topic.partitionCount()) {
+            // A restore may bring a topic back without its newest partitions.
+            return new Stop("the table has " + marks.size() + " partitions, but the topic has only "
+                    + topic.partitionCount() + "; add the others to the topic");
+        }
+        for (int partition = 0; partition < topic.partitionCount(); partition++) {
+            marks.putIfAbsent(partition, ReadMark.at(0));
+        }
+        List<String> missing = skipDeletedRecords(topic);
+        if (!missing.isEmpty() && !acceptsGaps) {
+            return new Stop("the topic has deleted records that the table lacks: "
+                    + missing.stream().limit(3).collect(Collectors.joining(", "))
+                    + (missing.size() > 3 ? " and more" : "") + "; --accept-gap continues without them");
+        }
+        missing.forEach(range -> notes.add("skipped " + range + ", which the topic had deleted"));
+        return new ReadFrom(Map.copyOf(marks));
+    }
+
+    private boolean adopt() {
+        Optional<Adoption> way = adoption.flatMap(asked -> asked == Adoption.AUTO ? evidentWay() : Optional.of(asked));
+        if (way.equals(Optional.of(Adoption.OFFSETS))) {
+            // The epochs of another topic say nothing about this one.
+            stored.marks()
+                    .forEach((partition, mark) -> marks.put(partition, isSameTopic() ? mark : ReadMark.at(mark.offset())));
+        }
+        way.ifPresent(chosen -> notes.add("adopted " + origin + " after " + stored.origin()
+                + (chosen == Adoption.OFFSETS ? ", at the same offsets" : ", from its start")));
+        return way.isPresent();
+    }
+
+    /** Empty for another topic in another cluster, which has the same offsets only if it is a mirror's copy. */
+    private Optional<Adoption> evidentWay() {
+        if (isSameTopic()) {
+            return Optional.of(Adoption.OFFSETS);
+        }
+        return Optional.of(Adoption.START)
+                .filter(start -> origin.clusterId().equals(stored.origin().clusterId()));
+    }
+
+    private boolean isSameTopic() {
+        return origin.topicId().equals(stored.origin().topicId());
+    }
+
+    private String adviceOnAdoption() {
+        return evidentWay()
+                .map(way -> way == Adoption.OFFSETS
+                        ? "if this cluster replaces the other, continue with --adopt"
+                        : "--adopt adds the new topic's records to the table")
+                .orElse("continue with --adopt offsets for a mirror's copy, or else with --adopt start");
+    }
+
+    private Start beginAtFirstRecords(TopicFacts topic) {
+        if (topic.offlinePartition().isPresent()) {
+            return new Wait("partition " + topic.offlinePartition().getAsInt() + " has no leader");
+        }
+        topic.logs().forEach((partition, log) -> marks.put(partition, ReadMark.at(log.start())));
+        return new ReadFrom(Map.copyOf(marks));
+    }
+
+    /** Returns the ranges that had records. The offsets that a restore has jumped over had none. */
+    private List<String> skipDeletedRecords(TopicFacts topic) {
+        List<String> missing = new ArrayList<>();
+        new TreeMap<>(topic.logs()).forEach((partition, log) -> {
+            long offset = marks.get(partition).offset();
+            if (offset < log.start()) {
+                if (log.gaps().countBetween(offset, log.start()) > 0) {
+                    missing.add("offsets " + offset + " to " + (log.start() - 1) + " of partition " + partition);
+                }
+                marks.put(partition, ReadMark.at(log.start()));
+            }
+        });
+        return missing;
+    }
+
+    /**
+     * The round holds all records below these marks. A mark without an epoch is ignored: it only repeats a seek, and
+     * stored it would hide a second loss of records.
+     */
+    public void reached(Map<Integer, ReadMark> now) {
+        now.forEach((partition, mark) -> {
+            if (mark.hasEpoch()) {
+                marks.put(partition, mark);
+                Optional.ofNullable(divergences.remove(partition)).ifPresent(notes::add);
+            }
+        });
+    }
+
+    /**
+     * The partition has lost records that were read. Their rows stay, as they may be the only copy. Call {@link
+     * #reached} before this. Returns where to read on.
+     */
+    public ReadMark diverged(int partition, long atOffset) {
+        divergences.put(
+                partition,
+                "partition " + partition + " lost offsets " + atOffset + " to "
+                        + (marks.get(partition).offset() - 1) + ", whose rows stay in the table");
+        return ReadMark.at(atOffset);
+    }
+
+    /**
+     * What to commit with the round's rows. Empty if nothing has changed, or if the rows must be dropped.
+     *
+     * @param originNow asked for after the last record was read; empty if the topic has been deleted
+     */
+    public Optional<TableCommit> end(Optional<TopicOrigin> originNow) {
+        TablePosition next = new TablePosition(origin, marks, stored.errorRows());
+        boolean mayBeForeign = !originNow.orElse(origin).equals(origin);
+        return next.equals(stored) || mayBeForeign
+                ? Optional.empty()
+                : Optional.of(new TableCommit(stored, next, List.copyOf(notes)));
+    }
+}

@@ -1,0 +1,179 @@
+package io.lograft.table.decode;
+
+import io.lograft.broker.schema.format.DecodeException;
+import io.lograft.broker.schema.format.InvalidSchemaException;
+import io.lograft.broker.schema.format.ParsedSchema;
+import io.lograft.broker.schema.format.SchemaEnvelope;
+import io.lograft.broker.schema.format.SharedImports;
+import io.lograft.broker.schema.format.avro.AvroSchema;
+import io.lograft.table.column.ValueShape;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.avro.NameValidator;
+import org.apache.avro.Schema;
+import org.apache.avro.generic.GenericDatumReader;
+import org.apache.avro.io.BinaryData;
+import org.apache.avro.io.BinaryDecoder;
+import org.apache.avro.io.DecoderFactory;
+
+/** Reads Avro. A union with one type besides null is that type, and any other is a struct with a field for each branch. */
+final class AvroReader implements PayloadReader {
+    private static final int LENGTH_BYTES_MAX = 5;
+
+    private final AvroSchema schema;
+    private final StructBudget budget = new StructBudget();
+
+    /** The types that become JSON text, each parsed at its first use. */
+    private final IdentityHashMap<Schema, AvroSchema> printers = new IdentityHashMap<>();
+
+    private final boolean isBareBytes;
+    private final AvroPart root;
+    private final ValueShape.Struct columns;
+    private BinaryDecoder decoder;
+    private byte[] payload;
+
+    AvroReader(AvroSchema schema) {
+        this.schema = schema;
+        Schema type = new Schema.Parser(NameValidator.NO_VALIDATION)
+                .setValidateDefaults(false)
+                .parse(schema.textIn("resolved"));
+        isBareBytes = type.getType() == Schema.Type.BYTES;
+        root = compile(type);
+        columns = ValueShape.asColumns(root.shape());
+    }
+
+    @Override
+    public TypedValue read(SchemaEnvelope envelope) throws IOException {
+        // Avro's decoder believes the lengths and counts in a payload, so the registry's check comes first.
+        schema.check(envelope);
+        int size = envelope.payload().remaining();
+        // Confluent's serializers write a value that is only bytes without its length.
+        byte[] length = new byte[LENGTH_BYTES_MAX];
+        int lengthSize = isBareBytes ? BinaryData.encodeInt(size, length, 0) : 0;
+        payload = ByteBuffer.allocate(lengthSize + size)
+                .put(length, 0, lengthSize)
+                .put(envelope.payload().slice())
+                .array();
+        decoder = DecoderFactory.get().binaryDecoder(payload, decoder);
+        return TypedValue.of(columns, root.reading().from(decoder));
+    }
+
+    private AvroPart compile(Schema type) {
+        return switch (type.getType()) {
+            case RECORD -> budget.compile(type, type.getFields().size(), () -> record(type), () -> json(type));
+            case UNION -> union(type);
+            case ARRAY -> budget.compile(type, 1, () -> array(compile(type.getElementType())), () -> json(type));
+            case MAP -> budget.compile(type, 1, () -> map(compile(type.getValueType())), () -> json(type));
+            case NULL -> new AvroPart(ValueShape.STRING, in -> null);
+            default -> AvroScalars.of(type);
+        };
+    }
+
+    private AvroPart record(Schema type) {
+        List<ValueShape.Field> fields = new ArrayList<>();
+        List<AvroPart> parts = new ArrayList<>();
+        for (Schema.Field field : type.getFields()) {
+            parts.add(compile(field.schema()));
+            fields.add(new ValueShape.Field(field.name(), parts.getLast().shape()));
+        }
+        return new AvroPart(new ValueShape.Struct(fields), in -> {
+            Object[] values = new Object[parts.size()];
+            for (int index = 0; index < values.length; index++) {
+                try {
+                    values[index] = parts.get(index).reading().from(in);
+                } catch (DecodeException misfit) {
+                    throw misfit.within(fields.get(index).name());
+                }
+            }
+            return values;
+        });
+    }
+
+    private AvroPart union(Schema type) {
+        List<Schema> all = type.getTypes();
+        List<Schema> branches = all.stream()
+                .filter(branch -> branch.getType() != Schema.Type.NULL)
+                .toList();
+        if (branches.size() != 1) {
+            return budget.compile(type, branches.size(), () -> choice(all, branches), () -> json(type));
+        }
+        AvroPart only = compile(branches.getFirst());
+        int onlyIndex = all.indexOf(branches.getFirst());
+        return new AvroPart(
+                only.shape(), in -> in.readIndex() == onlyIndex ? only.reading().from(in) : null);
+    }
+
+    private AvroPart choice(List<Schema> all, List<Schema> branches) {
+        List<ValueShape.Field> fields = new ArrayList<>();
+        List<AvroPart> parts = new ArrayList<>();
+        for (Schema branch : branches) {
+            boolean isAmbiguous = branches.stream()
+                            .filter(other -> other.getName().equals(branch.getName()))
+                            .count()
+                    > 1;
+            parts.add(compile(branch));
+            fields.add(new ValueShape.Field(
+                    isAmbiguous ? branch.getFullName().replace('.', '_') : branch.getName(),
+                    parts.getLast().shape()));
+        }
+        int[] slots = all.stream().mapToInt(branches::indexOf).toArray();
+        return new AvroPart(new ValueShape.Struct(fields), in -> {
+            int slot = slots[in.readIndex()];
+            if (slot < 0) {
+                return null;
+            }
+            Object[] values = new Object[parts.size()];
+            values[slot] = parts.get(slot).reading().from(in);
+            return values;
+        });
+    }
+
+    private static AvroPart array(AvroPart element) {
+        return new AvroPart(new ValueShape.ListOf(element.shape()), in -> {
+            List<Object> elements = new ArrayList<>();
+            for (long left = in.readArrayStart(); left > 0; left = left > 1 ? left - 1 : in.arrayNext()) {
+                elements.add(element.reading().from(in));
+            }
+            return elements;
+        });
+    }
+
+    private static AvroPart map(AvroPart value) {
+        return new AvroPart(new ValueShape.MapOf(ValueShape.STRING, value.shape()), in -> {
+            Map<String, Object> entries = new LinkedHashMap<>();
+            for (long left = in.readMapStart(); left > 0; left = left > 1 ? left - 1 : in.mapNext()) {
+                entries.put(in.readString(), value.reading().from(in));
+            }
+            return entries;
+        });
+    }
+
+    /** The text is that of {@code consume --decode}. */
+    private AvroPart json(Schema type) {
+        return new AvroPart(ValueShape.JSON, in -> {
+            int from = payload.length - in.inputStream().available();
+            GenericDatumReader.skip(type, in);
+            int to = payload.length - in.inputStream().available();
+            SchemaEnvelope part = new SchemaEnvelope(0, null, null, ByteBuffer.wrap(payload, from, to - from));
+            return printer(type).render(part, JSON_CHARS_MAX).json();
+        });
+    }
+
+    private AvroSchema printer(Schema type) throws DecodeException {
+        AvroSchema printer = printers.get(type);
+        if (printer == null) {
+            try {
+                printer = AvroSchema.parse(type.toString(), List.of(), ParsedSchema.Origin.STORED, SharedImports.NONE);
+            } catch (InvalidSchemaException invalid) {
+                throw new DecodeException("the type " + type.getName() + " cannot be used: " + invalid.getMessage());
+            }
+            printers.put(type, printer);
+        }
+        return printer;
+    }
+}

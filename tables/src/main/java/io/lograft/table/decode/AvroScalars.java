@@ -1,0 +1,126 @@
+package io.lograft.table.decode;
+
+import io.lograft.broker.schema.format.DecodeException;
+import io.lograft.table.column.ValueShape;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.UUID;
+import org.apache.avro.Schema;
+import org.apache.avro.io.BinaryDecoder;
+import org.apache.iceberg.types.Types;
+
+/**
+ * Avro's primitive and logical types as columns. A time of day and a UUID become text, because Spark cannot read a table
+ * with a column of times. A timestamp in nanoseconds stays a number, because a column would drop digits.
+ */
+final class AvroScalars {
+    private static final int DIGITS_MAX = 38;
+    private static final int UUID_BYTES = 16;
+
+    private AvroScalars() {}
+
+    static AvroPart of(Schema type) {
+        String logical = type.getLogicalType() == null ? "" : type.getLogicalType().getName();
+        return switch (type.getType()) {
+            case BOOLEAN -> new AvroPart(ValueShape.BOOLEAN, BinaryDecoder::readBoolean);
+            case FLOAT -> new AvroPart(ValueShape.FLOAT, BinaryDecoder::readFloat);
+            case DOUBLE -> new AvroPart(ValueShape.DOUBLE, BinaryDecoder::readDouble);
+            case STRING -> new AvroPart(ValueShape.STRING, BinaryDecoder::readString);
+            case ENUM -> {
+                List<String> symbols = type.getEnumSymbols();
+                yield new AvroPart(ValueShape.STRING, in -> symbols.get(in.readEnum()));
+            }
+            case INT -> ofInt(logical);
+            case LONG -> ofLong(logical);
+            case BYTES, FIXED -> ofBytes(type, logical);
+            default -> throw new IllegalArgumentException(type.getType() + " is no scalar");
+        };
+    }
+
+    private static AvroPart ofInt(String logical) {
+        return switch (logical) {
+            case "date" ->
+                new AvroPart(new ValueShape.Scalar(Types.DateType.get()), in -> LocalDate.ofEpochDay(in.readInt()));
+            case "time-millis" -> new AvroPart(ValueShape.STRING, in -> timeOfDay(in.readInt(), 1_000_000));
+            default -> new AvroPart(ValueShape.INT, BinaryDecoder::readInt);
+        };
+    }
+
+    private static AvroPart ofLong(String logical) {
+        long microsEach = logical.endsWith("millis") ? 1_000 : 1;
+        return switch (logical) {
+            case "time-micros" -> new AvroPart(ValueShape.STRING, in -> timeOfDay(in.readLong(), 1_000));
+            case "timestamp-millis", "timestamp-micros" ->
+                new AvroPart(ValueShape.INSTANT, in -> ColumnTimes.instant(in.readLong(), microsEach));
+            case "local-timestamp-millis", "local-timestamp-micros" ->
+                new AvroPart(
+                        new ValueShape.Scalar(Types.TimestampType.withoutZone()),
+                        in -> ColumnTimes.instant(in.readLong(), microsEach).toLocalDateTime());
+            default -> new AvroPart(ValueShape.LONG, BinaryDecoder::readLong);
+        };
+    }
+
+    private static String timeOfDay(long count, long nanosEach) {
+        return DateTimeFormatter.ISO_LOCAL_TIME.format(LocalTime.ofNanoOfDay(Math.multiplyExact(count, nanosEach)));
+    }
+
+    private static AvroPart ofBytes(Schema type, String logical) {
+        OptionalInt scale = decimalScale(type);
+        if (scale.isPresent()) {
+            // Kafka Connect declares 64 digits, or none, if it does not know them.
+            int digits = type.getObjectProp("precision") instanceof Integer declared
+                            && declared >= Math.max(1, scale.getAsInt())
+                    ? Math.min(declared, DIGITS_MAX)
+                    : DIGITS_MAX;
+            Types.DecimalType decimal = Types.DecimalType.of(digits, scale.getAsInt());
+            return new AvroPart(new ValueShape.Scalar(decimal), in -> decimal(bytes(type, in), decimal));
+        }
+        if (logical.equals("uuid") && type.getType() == Schema.Type.FIXED && type.getFixedSize() == UUID_BYTES) {
+            return new AvroPart(ValueShape.STRING, in -> {
+                ByteBuffer halves = ByteBuffer.wrap(bytes(type, in));
+                return new UUID(halves.getLong(), halves.getLong()).toString();
+            });
+        }
+        return new AvroPart(ValueShape.BINARY, in -> ByteBuffer.wrap(bytes(type, in)));
+    }
+
+    /** Empty for other types, and for a scale that no column has. */
+    private static OptionalInt decimalScale(Schema type) {
+        Object scale = null;
+        if ("decimal".equals(type.getProp("logicalType"))) {
+            scale = Objects.requireNonNullElse(type.getObjectProp("scale"), 0);
+        } else if ("org.apache.kafka.connect.data.Decimal".equals(type.getProp("connect.name"))
+                && type.getObjectProp("connect.parameters") instanceof Map<?, ?> parameters) {
+            scale = parameters.get("scale");
+        }
+        String digits = String.valueOf(scale);
+        return digits.matches("[0-9]{1,2}") && Integer.parseInt(digits) <= DIGITS_MAX
+                ? OptionalInt.of(Integer.parseInt(digits))
+                : OptionalInt.empty();
+    }
+
+    private static BigDecimal decimal(byte[] bytes, Types.DecimalType type) throws DecodeException {
+        BigInteger unscaled = new BigInteger(bytes);
+        BigDecimal value = new BigDecimal(unscaled, type.scale());
+        // Counting the digits of a huge number would take long.
+        if (unscaled.bitLength() > 2 * Long.SIZE || value.precision() > type.precision()) {
+            throw new DecodeException("a decimal has more than " + type.precision() + " digits");
+        }
+        return value;
+    }
+
+    private static byte[] bytes(Schema type, BinaryDecoder in) throws IOException {
+        byte[] bytes = new byte[type.getType() == Schema.Type.FIXED ? type.getFixedSize() : (int) in.readLong()];
+        in.readFixed(bytes);
+        return bytes;
+    }
+}

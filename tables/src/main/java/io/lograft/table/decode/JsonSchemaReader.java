@@ -1,0 +1,206 @@
+package io.lograft.table.decode;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lograft.broker.schema.format.DecodeException;
+import io.lograft.broker.schema.format.SchemaEnvelope;
+import io.lograft.broker.schema.format.json.JsonSchema;
+import io.lograft.table.column.ValueShape;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.StringJoiner;
+
+/**
+ * Reads JSON by a JSON Schema. It checks only what the columns need, which is the types. Properties that an object does
+ * not declare go to its field {@code _other}, so that none is lost.
+ */
+final class JsonSchemaReader implements PayloadReader {
+    private static final String OTHER = "_other";
+    private static final JsonFactory JSON = new JsonFactory();
+
+    /** Below this, a double has every whole number. */
+    private static final double EXACT_MAX = 0x1p53;
+
+    /** Begins at the value's first token, which is not null, and ends at its last. */
+    private interface Reading {
+        Object from(JsonParser in) throws IOException;
+    }
+
+    private record Part(ValueShape shape, Reading reading) {
+        Object read(JsonParser in) throws IOException {
+            return in.currentToken() == JsonToken.VALUE_NULL ? null : reading.from(in);
+        }
+    }
+
+    private static final Part AS_TEXT = new Part(ValueShape.JSON, JsonSchemaReader::text);
+
+    private final JsonNode document;
+    private final StructBudget budget = new StructBudget();
+    private final Part root;
+    private final ValueShape.Struct columns;
+
+    JsonSchemaReader(JsonSchema schema) {
+        document = schema.joined();
+        root = compile(document);
+        columns = ValueShape.asColumns(root.shape());
+    }
+
+    @Override
+    public TypedValue read(SchemaEnvelope envelope) throws IOException {
+        byte[] payload = new byte[envelope.payload().remaining()];
+        envelope.payload().slice().get(payload);
+        try (JsonParser in = JSON.createParser(payload)) {
+            if (in.nextToken() == null) {
+                throw new DecodeException("it is empty, which is not valid JSON");
+            }
+            Object value = root.read(in);
+            if (in.nextToken() != null) {
+                throw new DecodeException("more follows after its JSON value");
+            }
+            return TypedValue.of(columns, value);
+        } catch (JsonProcessingException malformed) {
+            throw new DecodeException("it is not valid JSON: " + DecodeException.shortened(malformed.getOriginalMessage()));
+        }
+    }
+
+    private Part compile(JsonNode schema) {
+        JsonOutline outline = new JsonOutline(document, schema);
+        return switch (outline.type()) {
+            case "string" ->
+                new Part(ValueShape.STRING, in -> at(in, in.hasToken(JsonToken.VALUE_STRING), "a string").getText());
+            case "boolean" ->
+                new Part(ValueShape.BOOLEAN, in -> at(in, in.currentToken().isBoolean(), "a boolean").getBooleanValue());
+            case "number" ->
+                new Part(ValueShape.DOUBLE, in -> at(in, in.currentToken().isNumeric(), "a number").getDoubleValue());
+            case "integer" -> new Part(ValueShape.LONG, JsonSchemaReader::whole);
+            case "array" -> budget.compile(outline.identity(), 1, () -> array(compile(outline.items())), () -> AS_TEXT);
+            case "object" ->
+                outline.properties().isEmpty() && outline.otherProperties().isObject()
+                        ? budget.compile(
+                                outline.identity(), 1, () -> map(compile(outline.otherProperties())), () -> AS_TEXT)
+                        : budget.compile(
+                                outline.identity(), outline.properties().size(), () -> object(outline), () -> AS_TEXT);
+            default -> AS_TEXT;
+        };
+    }
+
+    private Part object(JsonOutline outline) {
+        List<ValueShape.Field> fields = new ArrayList<>();
+        List<Part> parts = new ArrayList<>();
+        Map<String, Integer> indexes = new HashMap<>();
+        outline.properties().forEach((name, schema) -> {
+            indexes.put(name, parts.size());
+            parts.add(compile(schema));
+            fields.add(new ValueShape.Field(name, parts.getLast().shape()));
+        });
+        boolean isOpen = outline.otherProperties().asBoolean(true);
+        if (isOpen) {
+            fields.add(new ValueShape.Field(OTHER, ValueShape.JSON));
+        }
+        return new Part(new ValueShape.Struct(fields), in -> {
+            at(in, in.isExpectedStartObjectToken(), "an object");
+            Object[] values = new Object[fields.size()];
+            StringJoiner others = null;
+            for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+                Integer index = indexes.get(name);
+                if (index != null) {
+                    values[index] = member(in, name, parts.get(index));
+                } else if (isOpen) {
+                    others = others == null ? new StringJoiner(",", "{", "}") : others;
+                    others.add(otherMember(in, name));
+                } else {
+                    throw new DecodeException("the schema allows no property '" + DecodeException.shortened(name) + "'");
+                }
+            }
+            if (others != null) {
+                values[parts.size()] = others.toString();
+            }
+            return values;
+        });
+    }
+
+    private static Object member(JsonParser in, String name, Part part) throws IOException {
+        in.nextToken();
+        try {
+            return part.read(in);
+        } catch (DecodeException misfit) {
+            throw misfit.within(DecodeException.shortened(name));
+        }
+    }
+
+    private static String otherMember(JsonParser in, String name) throws IOException {
+        in.nextToken();
+        return "\"" + new String(JsonStringEncoder.getInstance().quoteAsString(name)) + "\":" + text(in);
+    }
+
+    private static Part map(Part value) {
+        return new Part(new ValueShape.MapOf(ValueShape.STRING, value.shape()), in -> {
+            at(in, in.isExpectedStartObjectToken(), "an object");
+            Map<String, Object> entries = new LinkedHashMap<>();
+            for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+                entries.put(name, member(in, name, value));
+            }
+            return entries;
+        });
+    }
+
+    private static Part array(Part element) {
+        return new Part(new ValueShape.ListOf(element.shape()), in -> {
+            at(in, in.isExpectedStartArrayToken(), "an array");
+            List<Object> elements = new ArrayList<>();
+            while (in.nextToken() != JsonToken.END_ARRAY) {
+                elements.add(element.read(in));
+            }
+            return elements;
+        });
+    }
+
+    /** JSON Schema counts 1.0 among the integers. */
+    private static Object whole(JsonParser in) throws IOException {
+        at(in, in.currentToken().isNumeric(), "an integer");
+        boolean fits = in.hasToken(JsonToken.VALUE_NUMBER_INT)
+                ? in.getNumberType() != JsonParser.NumberType.BIG_INTEGER
+                : in.getDoubleValue() % 1 == 0 && Math.abs(in.getDoubleValue()) < EXACT_MAX;
+        if (!fits) {
+            throw new DecodeException(DecodeException.shortened(in.getText()) + " is no integer of 64 bits");
+        }
+        return in.getLongValue();
+    }
+
+    /** Numbers keep their digits. */
+    private static String text(JsonParser in) throws IOException {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator out = JSON.createGenerator(text)) {
+            int depth = 0;
+            do {
+                JsonToken token = in.currentToken();
+                if (token.isNumeric()) {
+                    out.writeNumber(in.getText());
+                } else {
+                    out.copyCurrentEvent(in);
+                }
+                depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+            } while (depth > 0 && in.nextToken() != null);
+        }
+        return text.toString();
+    }
+
+    private static JsonParser at(JsonParser in, boolean isExpected, String expected) throws DecodeException {
+        if (!isExpected) {
+            String found = in.currentToken().name().replaceAll("VALUE_|START_|_INT|_FLOAT", "");
+            throw new DecodeException("expected " + expected + ", but found " + found.toLowerCase(Locale.ROOT));
+        }
+        return in;
+    }
+}

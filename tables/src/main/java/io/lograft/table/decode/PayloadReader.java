@@ -1,0 +1,25 @@
+package io.lograft.table.decode;
+
+import io.lograft.broker.schema.format.ParsedSchema;
+import io.lograft.broker.schema.format.SchemaEnvelope;
+import io.lograft.broker.schema.format.avro.AvroSchema;
+import io.lograft.broker.schema.format.json.JsonSchema;
+import io.lograft.broker.schema.format.protobuf.ProtobufSchema;
+import java.io.IOException;
+
+/** Reads the payloads of one schema. */
+interface PayloadReader {
+    /** The most JSON text that one part of a value may become. */
+    int JSON_CHARS_MAX = 32 << 20;
+
+    /** Throws if the payload does not fit the schema, or a value does not fit its column. */
+    TypedValue read(SchemaEnvelope envelope) throws IOException;
+
+    static PayloadReader of(ParsedSchema schema) {
+        return switch (schema.format()) {
+            case AVRO -> new AvroReader((AvroSchema) schema);
+            case PROTOBUF -> new ProtobufReader((ProtobufSchema) schema);
+            case JSON -> new JsonSchemaReader((JsonSchema) schema);
+        };
+    }
+}

@@ -1,0 +1,121 @@
+package io.lograft.table.lake;
+
+import io.lograft.broker.remote.s3.S3Store;
+import io.lograft.broker.remote.store.ObjectStore;
+import io.lograft.broker.remote.store.S3Access;
+import io.lograft.broker.remote.store.StoreException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Files in S3, through the client of tiered storage. It has one source of credentials, and searches for no other. */
+public final class BucketLake implements LakeStore {
+    private static final Pattern URL = Pattern.compile("s3[an]?://([^/]+)/(.+)");
+
+    /** A failure that is reported costs the records of a whole round. */
+    private static final int ATTEMPTS = 3;
+
+    private final S3Access access;
+
+    /** A catalog may choose the bucket. */
+    private final Map<String, S3Store> buckets = new ConcurrentHashMap<>();
+
+    public BucketLake(S3Access access) {
+        this.access = access;
+    }
+
+    /** The messages of that client name the settings of a broker, for which a worker has options. */
+    public static String withOptionNames(String message) {
+        return message.replace("remote.storage.url", "--to").replace("remote.storage.", "--s3-");
+    }
+
+    @Override
+    public Optional<byte[]> read(String url) throws IOException {
+        return call(url, (bucket, key) -> {
+            try {
+                return Optional.of(bucket.get(key));
+            } catch (StoreException failed) {
+                if (failed.kind() == StoreException.Kind.MISSING) {
+                    return Optional.empty();
+                }
+                throw failed;
+            }
+        });
+    }
+
+    @Override
+    public void write(String url, List<ByteBuffer> parts) throws IOException {
+        call(url, (bucket, key) -> {
+            bucket.put(key, parts);
+            return null;
+        });
+    }
+
+    /** After a lost answer, the next attempt finds the file of the first, and returns false. */
+    @Override
+    public boolean create(String url, byte[] content) throws IOException {
+        return call(url, (bucket, key) -> bucket.putIfAbsent(key, List.of(ByteBuffer.wrap(content))));
+    }
+
+    @Override
+    public void list(String folderUrl, String prefix, Consumer<String> names) throws IOException {
+        for (String last = prefix; ; ) {
+            String after = last;
+            List<String> page = call(folderUrl + "/", (bucket, folder) -> bucket.list(folder, folder + after).stream()
+                    .map(ObjectStore.Listed::key)
+                    .map(key -> key.substring(folder.length()))
+                    .takeWhile(name -> name.startsWith(prefix))
+                    .toList());
+            if (page.isEmpty()) {
+                return;
+            }
+            page.forEach(names);
+            last = page.getLast();
+        }
+    }
+
+    @Override
+    public void delete(String url) throws IOException {
+        call(url, (bucket, key) -> {
+            bucket.delete(List.of(key));
+            return null;
+        });
+    }
+
+    private interface Call<T> {
+        T on(S3Store bucket, String key) throws StoreException;
+    }
+
+    private <T> T call(String url, Call<T> call) throws IOException {
+        Matcher parts = URL.matcher(url);
+        if (!parts.matches()) {
+            throw new IOException("the table has the file " + url + ", which is in no bucket; name its directory with --to");
+        }
+        String bucketUrl = S3Access.SCHEME + parts.group(1);
+        Optional<String> fault = access.faultWith(bucketUrl);
+        if (fault.isPresent()) {
+            throw new IOException(withOptionNames(fault.get()));
+        }
+        S3Store bucket = buckets.computeIfAbsent(bucketUrl, first -> S3Store.open(first, access));
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return call.on(bucket, parts.group(2));
+            } catch (StoreException failed) {
+                if (attempt == ATTEMPTS) {
+                    throw new IOException(withOptionNames(failed.getMessage()));
+                }
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        buckets.values().forEach(S3Store::close);
+    }
+}

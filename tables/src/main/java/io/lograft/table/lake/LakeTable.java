@@ -1,0 +1,202 @@
+package io.lograft.table.lake;
+
+import io.lograft.table.column.ColumnChange;
+import io.lograft.table.column.RecordColumns;
+import io.lograft.table.commit.TableCommit;
+import io.lograft.table.commit.TablePosition;
+import io.lograft.table.commit.TopicOrigin;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.apache.iceberg.AppendFiles;
+import org.apache.iceberg.DataFile;
+import org.apache.iceberg.PartitionSpec;
+import org.apache.iceberg.Schema;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.SnapshotSummary;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.Transaction;
+import org.apache.iceberg.UpdateProperties;
+import org.apache.iceberg.UpdateSchema;
+import org.apache.iceberg.exceptions.CommitFailedException;
+import org.apache.iceberg.exceptions.ValidationException;
+import org.apache.iceberg.types.TypeUtil;
+import org.apache.iceberg.util.SnapshotUtil;
+
+/**
+ * A table with its position, as one round has loaded it.
+ *
+ * <p>The position is stored twice in each commit. The copy in the snapshot follows a rollback. The copy in the table's
+ * properties is for the case that another program has rewritten the files, and has expired all snapshots of the workers.
+ */
+public final class LakeTable {
+    static final String POSITION = "lograft.position";
+    static final String NOTES = "lograft.notes";
+
+    private static final int NOTES_MAX = 200;
+
+    private final Table table;
+    private final LakeFiles files;
+    private final UUID id;
+
+    LakeTable(Table table, LakeFiles files) {
+        this.table = table;
+        this.files = files;
+        this.id = table.uuid();
+    }
+
+    static Map<String, String> firstProperties(TopicOrigin origin) {
+        return Map.of(
+                POSITION,
+                TablePosition.ofNewTable(origin).encoded(),
+                TableProperties.FORMAT_VERSION,
+                "2",
+                TableProperties.MAX_SNAPSHOT_AGE_MS,
+                Long.toString(SnapshotExpiry.USUAL_AGE.toMillis()));
+    }
+
+    Table iceberg() {
+        return table;
+    }
+
+    LakeFiles files() {
+        return files;
+    }
+
+    public TablePosition position() {
+        return positionOf(table);
+    }
+
+    public TablePosition reloadedPosition() {
+        table.refresh();
+        return position();
+    }
+
+    static TablePosition positionOf(Table table) {
+        String text = StreamSupport.stream(SnapshotUtil.currentAncestors(table).spliterator(), false)
+                .flatMap(snapshot -> Stream.ofNullable(snapshot.summary()))
+                .flatMap(summary -> Stream.ofNullable(summary.get(POSITION)))
+                .findFirst()
+                .or(() -> Optional.ofNullable(table.properties().get(POSITION)))
+                .orElseThrow(() -> new IllegalStateException(
+                        "the table exists, but no worker has written it; choose another destination"));
+        try {
+            return TablePosition.decode(text);
+        } catch (RuntimeException unreadable) {
+            throw new IllegalStateException("the table's " + POSITION + " cannot be read", unreadable);
+        }
+    }
+
+    public long rowCount() {
+        return Optional.ofNullable(table.currentSnapshot())
+                .map(snapshot -> snapshot.summary().get(SnapshotSummary.TOTAL_RECORDS_PROP))
+                .map(Long::valueOf)
+                .orElse(0L);
+    }
+
+    public Optional<Instant> lastCommit() {
+        return Optional.ofNullable(table.currentSnapshot())
+                .map(Snapshot::timestampMillis)
+                .map(Instant::ofEpochMilli);
+    }
+
+    /** The number of fields, counting nested ones. */
+    public int columnCount() {
+        return TypeUtil.indexById(schema().asStruct()).size();
+    }
+
+    public Schema schema() {
+        return table.schema();
+    }
+
+    /** Commits changes that were worked out for the present {@link #schema}. */
+    public void change(List<ColumnChange> changes) {
+        Schema schema = schema();
+        UpdateSchema update = table.updateSchema();
+        for (ColumnChange change : changes) {
+            switch (change) {
+                case ColumnChange.Add add ->
+                    update.addColumn(
+                            add.parentId() == ColumnChange.TOP ? null : schema.findColumnName(add.parentId()),
+                            add.name(),
+                            add.type(),
+                            add.doc());
+                case ColumnChange.Widen widen -> update.updateColumn(schema.findColumnName(widen.id()), widen.type());
+            }
+        }
+        update.commit();
+    }
+
+    /** @param day since 1970; null for rows without a timestamp */
+    public DayWriter writerOf(Integer day, Instant now) {
+        return new DayWriter(table, byDay(), day, now);
+    }
+
+    /** If somebody has changed the partitioning, the first one is still valid for new files. */
+    PartitionSpec byDay() {
+        return table.specs().values().stream()
+                .filter(spec -> spec.fields().size() == 1
+                        && spec.fields().getFirst().transform().toString().equals("day")
+                        && RecordColumns.TIMESTAMP.equals(
+                                schema().findColumnName(spec.fields().getFirst().sourceId())))
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException(
+                        "the table is no longer partitioned by the day of " + RecordColumns.TIMESTAMP));
+    }
+
+    /**
+     * Commits files and their position together. Returns false if another writer came first. If it throws, the commit
+     * may have been made.
+     */
+    public boolean append(TableCommit commit, List<DataFile> written, Instant now) throws IOException {
+        if (written.stream().anyMatch(file -> isTooOld(file, now))) {
+            return false;
+        }
+        Schema ofFiles = schema();
+        files.keepRequested();
+        try {
+            Transaction both = table.newTransaction();
+            AppendFiles append = both.newAppend();
+            written.forEach(append::appendFile);
+            // Iceberg retries an append on top of any other commit, and asks this again each time.
+            append.set(POSITION, commit.to().encoded())
+                    .validateWith(ancestors -> isSame(both.table(), ofFiles) && commit.fits(positionOf(both.table())))
+                    .commit();
+            UpdateProperties properties =
+                    both.updateProperties().set(POSITION, commit.to().encoded());
+            if (!commit.notes().isEmpty()) {
+                properties.set(NOTES, notesWith(commit.notes(), now));
+            }
+            properties.commit();
+            both.commitTransaction();
+        } catch (ValidationException | CommitFailedException overtaken) {
+            return false;
+        }
+        files.deleteRequested();
+        return true;
+    }
+
+    static boolean isTooOld(DataFile file, Instant now) {
+        return DataFileName.of(file.location()).orElseThrow().isOlderThan(DataFileName.COMMIT_AGE_MAX, now);
+    }
+
+    /** A catalog that has lost a change of the schema gives the ids of its columns to others. */
+    private boolean isSame(Table current, Schema ofFiles) {
+        Schema now = current.schemas().get(ofFiles.schemaId());
+        return current.uuid().equals(id) && now != null && now.asStruct().equals(ofFiles.asStruct());
+    }
+
+    private String notesWith(List<String> more, Instant now) {
+        List<String> all = Stream.concat(
+                        table.properties().getOrDefault(NOTES, "").lines(),
+                        more.stream().map(note -> now + " " + note))
+                .toList();
+        return String.join("\n", all.subList(Math.max(0, all.size() - NOTES_MAX), all.size()));
+    }
+}

@@ -1,0 +1,37 @@
+package io.lograft.table.lake;
+
+import io.lograft.table.column.RecordColumns;
+import io.lograft.table.commit.TopicOrigin;
+import java.io.IOException;
+import org.apache.iceberg.BaseTable;
+import org.apache.iceberg.TableMetadata;
+
+/** A table that is known by its location alone. */
+public final class PathCatalog implements LakeCatalog {
+    private final LakeFiles files;
+    private final NumberedVersions versions;
+    private final String location;
+
+    public PathCatalog(LakeStore store, String location) {
+        this.files = new LakeFiles(store);
+        this.versions = new NumberedVersions(files, location);
+        this.location = location;
+    }
+
+    @Override
+    public LakeTable load(TopicOrigin origin) throws IOException {
+        if (versions.refresh() == null) {
+            versions.commit(
+                    null,
+                    TableMetadata.newTableMetadata(
+                            RecordColumns.SCHEMA, RecordColumns.BY_DAY, location, LakeTable.firstProperties(origin)));
+        }
+        String written = versions.current().location();
+        // Iceberg's metadata has absolute paths, so a copy would expire and delete the files of its original.
+        if (!written.equals(location)) {
+            throw new IOException("the table at " + location + " was written at " + written
+                    + ", and an Iceberg table cannot be moved; use that location, or an empty one");
+        }
+        return new LakeTable(new BaseTable(versions, location), files);
+    }
+}

@@ -1,0 +1,130 @@
+package io.lograft.table.lake;
+
+import io.lograft.table.commit.TablePosition;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.iceberg.DataFile;
+import org.apache.iceberg.FileScanTask;
+import org.apache.iceberg.RewriteFiles;
+import org.apache.iceberg.Schema;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.Transaction;
+import org.apache.iceberg.data.Record;
+import org.apache.iceberg.data.parquet.GenericParquetReaders;
+import org.apache.iceberg.io.CloseableIterable;
+import org.apache.iceberg.parquet.Parquet;
+
+/** Rewrites the small files that workers have written. It leaves out files from which another program has deleted rows. */
+final class SmallFileMerge {
+    /** No records are written meanwhile, so the rest waits for the next time. */
+    private static final long BYTES_MAX = 256 << 20;
+
+    private static final int CANDIDATES_MAX = 20_000;
+
+    private final LakeTable lake;
+    private final Table table;
+    private final InstantSource clock;
+
+    SmallFileMerge(LakeTable lake, InstantSource clock) {
+        this.lake = lake;
+        this.table = lake.iceberg();
+        this.clock = clock;
+    }
+
+    void run() throws IOException {
+        if (table.currentSnapshot() == null) {
+            return;
+        }
+        long snapshot = table.currentSnapshot().snapshotId();
+        List<DataFile> replaced = new ArrayList<>();
+        List<DataFile> written = new ArrayList<>();
+        long bytes = 0;
+        for (List<DataFile> group : groups()) {
+            if (bytes < BYTES_MAX) {
+                written.addAll(rewrite(group));
+                replaced.addAll(group);
+                bytes += group.stream().mapToLong(DataFile::fileSizeInBytes).sum();
+            }
+        }
+        if (rowsOf(written) != rowsOf(replaced)) {
+            throw new IllegalStateException("a merge has made " + rowsOf(written) + " rows of " + rowsOf(replaced));
+        }
+        if (!replaced.isEmpty() && written.stream().noneMatch(file -> LakeTable.isTooOld(file, clock.instant()))) {
+            commit(snapshot, replaced, written);
+        }
+    }
+
+    private List<List<DataFile>> groups() throws IOException {
+        int spec = lake.byDay().specId();
+        Map<Integer, List<DataFile>> byDay = new HashMap<>();
+        int count = 0;
+        try (CloseableIterable<FileScanTask> tasks = table.newScan().planFiles()) {
+            for (FileScanTask task : tasks) {
+                DataFile file = task.file();
+                if (file.fileSizeInBytes() < MergePolicy.SMALL_BYTES
+                        && file.specId() == spec
+                        && task.deletes().isEmpty()
+                        && DataFileName.of(file.location()).isPresent()
+                        && count++ < CANDIDATES_MAX) {
+                    byDay.computeIfAbsent(dayOf(file), first -> new ArrayList<>())
+                            .add(file);
+                }
+            }
+        }
+        Integer today = (int) LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC).toEpochDay();
+        List<List<DataFile>> groups = new ArrayList<>();
+        byDay.forEach((day, files) ->
+                groups.addAll(MergePolicy.groups(files, DataFile::fileSizeInBytes, !Objects.equals(day, today))));
+        groups.sort(Comparator.comparingInt(group -> -group.size()));
+        return groups;
+    }
+
+    private List<DataFile> rewrite(List<DataFile> group) throws IOException {
+        Schema schema = table.schema();
+        DayWriter writer = lake.writerOf(dayOf(group.getFirst()), clock.instant());
+        // The names begin with the time. Rows in that order keep the ranges of row groups narrow.
+        for (String url : group.stream().map(DataFile::location).sorted().toList()) {
+            try (CloseableIterable<Record> rows = Parquet.read(table.io().newInputFile(url))
+                    .project(schema)
+                    .createReaderFunc(stored -> GenericParquetReaders.buildReader(schema, stored))
+                    .build()) {
+                for (Record row : rows) {
+                    writer.write(row);
+                }
+            }
+        }
+        return writer.finish();
+    }
+
+    /** The snapshot gets the position too, so that a rollback to it finds one after its parents have expired. */
+    private void commit(long snapshot, List<DataFile> replaced, List<DataFile> written) throws IOException {
+        TablePosition position = lake.position();
+        lake.files().keepRequested();
+        Transaction change = table.newTransaction();
+        RewriteFiles rewrite = change.newRewrite().validateFromSnapshot(snapshot);
+        replaced.forEach(rewrite::deleteFile);
+        written.forEach(rewrite::addFile);
+        rewrite.set(LakeTable.POSITION, position.encoded())
+                .validateWith(ancestors -> LakeTable.positionOf(change.table()).equals(position))
+                .commit();
+        change.commitTransaction();
+        lake.files().deleteRequested();
+    }
+
+    private static Integer dayOf(DataFile file) {
+        return file.partition().get(0, Integer.class);
+    }
+
+    private static long rowsOf(List<DataFile> files) {
+        return files.stream().mapToLong(DataFile::recordCount).sum();
+    }
+}

@@ -1,0 +1,61 @@
+package io.lograft.table.lake;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.StreamSupport;
+import org.apache.iceberg.ExpireSnapshots;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.util.PropertyUtil;
+
+/** Expires old snapshots, and deletes their manifests. Their data files are left to the {@link OrphanSweep}. */
+final class SnapshotExpiry {
+    static final Duration USUAL_AGE = Duration.ofDays(1);
+
+    /** Each commit rewrites the list of snapshots, and a backfill commits every few seconds. */
+    private static final int SNAPSHOTS_MAX = 2_000;
+
+    /** Running queries still read the snapshots of this time. */
+    private static final Duration AGE_MIN = Duration.ofHours(1);
+
+    private SnapshotExpiry() {}
+
+    static void run(LakeTable lake, Instant now) throws IOException {
+        Table table = lake.iceberg();
+        ExpireSnapshots expiry = table.expireSnapshots()
+                .expireOlderThan(keptFromMs(table, now))
+                .cleanupLevel(ExpireSnapshots.CleanupLevel.METADATA_ONLY);
+        List<Snapshot> expired = expiry.apply();
+        if (expired.isEmpty()) {
+            return;
+        }
+        lake.files().keepRequested();
+        expiry.commit();
+        // A catalog may confirm a commit and lose it.
+        table.refresh();
+        if (expired.stream().allMatch(snapshot -> table.snapshot(snapshot.snapshotId()) == null)) {
+            lake.files().deleteRequested();
+        }
+    }
+
+    private static long keptFromMs(Table table, Instant now) {
+        long ageMs = PropertyUtil.propertyAsLong(
+                table.properties(), TableProperties.MAX_SNAPSHOT_AGE_MS, USUAL_AGE.toMillis());
+        long byAge = now.toEpochMilli() - ageMs;
+        if (ageMs != USUAL_AGE.toMillis()) {
+            // The table's owner has chosen an age.
+            return byAge;
+        }
+        long byCount = StreamSupport.stream(table.snapshots().spliterator(), false)
+                .map(Snapshot::timestampMillis)
+                .sorted(Comparator.reverseOrder())
+                .skip(SNAPSHOTS_MAX)
+                .findFirst()
+                .orElse(byAge);
+        return Math.clamp(byCount, byAge, now.minus(AGE_MIN).toEpochMilli());
+    }
+}

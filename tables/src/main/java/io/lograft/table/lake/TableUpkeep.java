@@ -1,0 +1,23 @@
+package io.lograft.table.lake;
+
+import java.io.IOException;
+import java.time.InstantSource;
+import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.TableUtil;
+import org.apache.iceberg.util.PropertyUtil;
+
+/** Keeps a table in order. Any step may fail or be overtaken, and then the table is as it was. */
+public final class TableUpkeep {
+    private TableUpkeep() {}
+
+    public static void run(LakeTable table, InstantSource clock) throws IOException {
+        // From version 3 on, a rewrite has to carry the ids of rows over.
+        if (TableUtil.formatVersion(table.iceberg()) <= 2) {
+            new SmallFileMerge(table, clock).run();
+        }
+        if (PropertyUtil.propertyAsBoolean(table.iceberg().properties(), TableProperties.GC_ENABLED, true)) {
+            SnapshotExpiry.run(table, clock.instant());
+            new OrphanSweep(table).run(clock.instant());
+        }
+    }
+}
