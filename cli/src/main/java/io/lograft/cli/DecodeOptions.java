@@ -1,13 +1,8 @@
 package io.lograft.cli;
 
-import io.lograft.broker.app.schema.HttpRegistry;
-import io.lograft.broker.app.schema.RegistryAddress;
 import io.lograft.broker.schema.RecordDecoder;
 import io.lograft.client.Lograft;
-import io.lograft.client.LograftException;
-import io.lograft.client.Operations;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 

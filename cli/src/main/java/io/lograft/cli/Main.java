@@ -1,7 +1,5 @@
 package io.lograft.cli;
 
-import io.lograft.cli.table.TableCommand;
-import io.lograft.cli.table.TableEngine;
 import io.lograft.broker.text.TerminalText;
 import io.lograft.cli.diagnostics.ClientCommand;
 import io.lograft.cli.diagnostics.DebugCommand;
@@ -21,6 +19,8 @@ import io.lograft.cli.remote.StorageCommand;
 import io.lograft.cli.schema.SchemaCommand;
 import io.lograft.cli.security.SecurityCommand;
 import io.lograft.cli.storage.PartitionCommand;
+import io.lograft.cli.table.TableCommand;
+import io.lograft.cli.table.TableEngine;
 import io.lograft.cli.transaction.TransactionCommand;
 import io.lograft.client.Acks;
 import io.lograft.client.Credentials;
@@ -233,7 +233,8 @@ public final class Main implements Callable<Integer> {
         CommandLine commandLine = new CommandLine(this);
         Map<String, Supplier<Object>> nouns = nouns();
         String asked = IntStream.range(0, args.length)
-                .filter(at -> at == 0 || !List.of("--security", "--profile", "--output", "-o").contains(args[at - 1]))
+                .filter(at -> at == 0
+                        || !List.of("--security", "--profile", "--output", "-o").contains(args[at - 1]))
                 .mapToObj(at -> args[at])
                 .filter(nouns::containsKey)
                 .findFirst()

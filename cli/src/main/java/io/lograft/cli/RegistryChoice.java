@@ -15,8 +15,9 @@ public record RegistryChoice(Optional<String> urls, Optional<Path> securityDirec
 
     /** Empty if it is the cluster's own registry. */
     public Optional<HttpRegistry> other(CliContext context, Lograft cluster) {
-        Optional<String> chosen = urls.or(() -> Optional.ofNullable(context.environment().get("LOGRAFT_SCHEMA_REGISTRY_URL"))
-                        .filter(variable -> !variable.isBlank()))
+        Optional<String> chosen = urls.or(
+                        () -> Optional.ofNullable(context.environment().get("LOGRAFT_SCHEMA_REGISTRY_URL"))
+                                .filter(variable -> !variable.isBlank()))
                 .or(() -> brokersUrls(cluster));
         if (chosen.isEmpty() && securityDirectory.isPresent()) {
             throw new CliFailure(CliFailure.USAGE, "--schema-registry-security needs --schema-registry URL");

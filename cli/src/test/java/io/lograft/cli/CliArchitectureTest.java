@@ -74,6 +74,25 @@ final class CliArchitectureTest {
                     "com.google.gson.stream",
                     "java..");
 
+    /** Iceberg and its libraries belong to the module "tables". */
+    @ArchTest
+    static final ArchRule THE_COMMANDS_FOR_TABLES_USE_THE_PUBLIC_API = classes()
+            .that()
+            .resideInAPackage("io.lograft.cli.table")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(
+                    "io.lograft.cli",
+                    "io.lograft.cli.table",
+                    REPORT,
+                    TEXT,
+                    "io.lograft.client",
+                    "io.lograft.client.group",
+                    "io.lograft.model",
+                    "picocli",
+                    "com.google.gson",
+                    "java..");
+
     @ArchTest
     static final ArchRule THE_LOAD_KNOWS_NO_COMMAND = classes()
             .that()

@@ -235,6 +235,10 @@ class EveryCommandTest {
                 new Row(Cluster.TOPICS, "mirror promote --help", "Usage: lograft mirror promote"),
                 new Row(Cluster.TOPICS, "mirror failover --help", "Usage: lograft mirror failover"),
                 new Row(Cluster.TOPICS, "mirror delete --help", "Usage: lograft mirror delete"),
+                new Row(Cluster.TOPICS, "table run --topic größe --to DIR/lake", "lacks the worker for tables", 1),
+                new Row(Cluster.TOPICS, "table run --topic größe --to gs://lake", "--to must be a directory", 2),
+                new Row(Cluster.GROUPS, "table status", "no tables"),
+                new Row(Cluster.GROUPS, "table status --group 客户", "größe: no worker runs"),
                 new Row(Cluster.TOPICS, "storage status größe", "0           60          80      100          8000"),
                 new Row(Cluster.TOPICS, "storage check", "file:///plätze        12"),
                 new Row(

@@ -31,6 +31,13 @@ class MainTest {
     }
 
     @Test
+    void tableIsANounAndAlsoAnOutputFormat() {
+        assertThat(Main.parse("-o", "table", "topic", "list").qualifiedName()).isEqualTo("lograft topic list");
+        assertThat(Main.parse("-o", "table", "table", "status").qualifiedName()).isEqualTo("lograft table status");
+        assertThat(Main.parse("topic", "describe", "table").qualifiedName()).isEqualTo("lograft topic describe");
+    }
+
+    @Test
     void versionIsPrinted() {
         assertThat(run("--version")).isZero();
         assertThat(out.toString(StandardCharsets.UTF_8)).startsWith("lograft ");

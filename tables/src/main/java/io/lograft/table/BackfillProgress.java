@@ -23,7 +23,8 @@ final class BackfillProgress implements AutoCloseable {
 
     void show(Collection<TableTask> tasks) {
         long total = tasks.stream().mapToLong(TableTask::backlog).sum();
-        long done = Math.max(0, total - tasks.stream().mapToLong(TableTask::backlogLeft).sum());
+        long done = Math.max(
+                0, total - tasks.stream().mapToLong(TableTask::backlogLeft).sum());
         long nowNs = System.nanoTime();
         if (progress == null && done < total) {
             progress = Progress.ofRecords("backfill", total, err);

@@ -25,7 +25,14 @@ final class HeldRound {
 
     /** A copy of a record, which would otherwise keep its whole batch in memory. */
     @SuppressWarnings("ArrayRecordComponent") // None is compared.
-    record Entry(int partition, long offset, int epoch, long timestampMs, byte[] key, byte[] value, List<RecordHeader> headers) {
+    record Entry(
+            int partition,
+            long offset,
+            int epoch,
+            long timestampMs,
+            byte[] key,
+            byte[] value,
+            List<RecordHeader> headers) {
         static Entry of(ConsumerRecord record) {
             return new Entry(
                     record.partition(),

@@ -58,8 +58,10 @@ final class RoundWriter {
         }
         mappings.clear();
         emptyRow = GenericRecord.create(schema);
-        emptyHeader = GenericRecord.create(
-                schema.findType(RecordColumns.HEADERS).asListType().elementType().asStructType());
+        emptyHeader = GenericRecord.create(schema.findType(RecordColumns.HEADERS)
+                .asListType()
+                .elementType()
+                .asStructType());
     }
 
     /** Empties the round. */

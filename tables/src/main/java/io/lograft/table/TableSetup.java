@@ -43,8 +43,9 @@ record TableSetup(
     /** Throws for whatever is wrong with the options. */
     static TableSetup of(TableJob job, CliContext context, Lograft cluster) throws IOException {
         LakeStore store = storeOf(job);
-        Map<String, String> catalogConfig =
-                job.catalogConfig().isPresent() ? catalogConfig(job.catalogConfig().get()) : Map.of();
+        Map<String, String> catalogConfig = job.catalogConfig().isPresent()
+                ? catalogConfig(job.catalogConfig().get())
+                : Map.of();
         job.topics().forEach(topic -> context.checkTopic(cluster, topic));
         return new TableSetup(
                 job,

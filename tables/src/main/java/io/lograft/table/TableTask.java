@@ -1,15 +1,9 @@
 package io.lograft.table;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import java.util.HashMap;
-import java.util.Comparator;
-import java.util.function.BinaryOperator;
 import io.lograft.cli.table.TableJob;
 import io.lograft.cli.table.TableNote;
 import io.lograft.cli.table.TableNote.State;
 import io.lograft.client.LograftException;
-import io.lograft.model.ErrorCode;
 import io.lograft.table.commit.CommitCore;
 import io.lograft.table.commit.ReadMark;
 import io.lograft.table.commit.TableCommit;
@@ -23,12 +17,17 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BinaryOperator;
 import org.apache.iceberg.DataFile;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs the rounds of one table, on a thread of its own. Other threads may only stop it, and read its volatile fields. */
 final class TableTask implements Runnable {
@@ -80,7 +79,8 @@ final class TableTask implements Runnable {
         source = new TopicSource(setup.cluster(), topic, setup.memory().prefetchBytes());
         decoding = new ValueDecoding(setup.registry(), topic, job.subject());
         report = new TableReport(TableNote.unread(job.destination().nameOf(topic)), Map.of());
-        upkeepDueNs = System.nanoTime() + Math.min(FIRST_UPKEEP.toNanos(), job.upkeepInterval().toNanos());
+        upkeepDueNs = System.nanoTime()
+                + Math.min(FIRST_UPKEEP.toNanos(), job.upkeepInterval().toNanos());
     }
 
     TableReport report() {
@@ -161,7 +161,8 @@ final class TableTask implements Runnable {
                 hasCaughtUp = false;
             }
             core.reached(source.marks());
-            Optional<TableCommit> commit = core.end(round.sizeBytes() == 0 ? Optional.of(facts.origin()) : source.origin());
+            Optional<TableCommit> commit =
+                    core.end(round.sizeBytes() == 0 ? Optional.of(facts.origin()) : source.origin());
             if (commit.isPresent()) {
                 commit(table, commit.get(), round);
                 show(table, facts);
@@ -213,7 +214,8 @@ final class TableTask implements Runnable {
         try {
             source.poll(POLL).forEach(record -> round.add(HeldRound.Entry.of(record)));
         } catch (LograftException failed) {
-            TopicSource.Divergence divergence = TopicSource.Divergence.in(failed).orElseThrow(() -> failed);
+            TopicSource.Divergence divergence =
+                    TopicSource.Divergence.in(failed).orElseThrow(() -> failed);
             core.reached(source.marks());
             ReadMark again = core.diverged(divergence.partition(), divergence.offset());
             source.seek(divergence.partition(), again);

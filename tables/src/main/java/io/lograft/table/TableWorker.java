@@ -57,7 +57,8 @@ final class TableWorker {
             if (job.isUntilEnd()) {
                 job.topics().forEach(this::start);
             }
-            while (!(isEnding() && running.values().stream().noneMatch(one -> one.thread().isAlive()))) {
+            while (!(isEnding()
+                    && running.values().stream().noneMatch(one -> one.thread().isAlive()))) {
                 Set<String> assigned = group.serve(TURN);
                 if (isSignalled) {
                     tasks().forEach(TableTask::stop);
@@ -90,7 +91,8 @@ final class TableWorker {
                 one.task().stop();
             }
         });
-        running.values().removeIf(one -> one.task().isStopping() && !one.thread().isAlive());
+        running.values()
+                .removeIf(one -> one.task().isStopping() && !one.thread().isAlive());
         assigned.stream().filter(topic -> !running.containsKey(topic)).forEach(this::start);
     }
 
@@ -99,7 +101,9 @@ final class TableWorker {
         TableTask task = new TableTask(setup, topic, core);
         running.put(
                 topic,
-                new Running(task, Thread.ofPlatform().daemon().name("table " + topic).start(task)));
+                new Running(
+                        task,
+                        Thread.ofPlatform().daemon().name("table " + topic).start(task)));
     }
 
     /** A rebalance may have to wait for the session of a killed worker. */
@@ -107,7 +111,8 @@ final class TableWorker {
         Duration patience = isSignalled ? Duration.ofSeconds(2) : WorkerGroup.SESSION.plusSeconds(5);
         long startNs = System.nanoTime();
         while (!running.entrySet().stream()
-                .allMatch(one -> group.publish(one.getKey(), one.getValue().task().report()))) {
+                .allMatch(
+                        one -> group.publish(one.getKey(), one.getValue().task().report()))) {
             if (System.nanoTime() - startNs > patience.toNanos()) {
                 setup.warnings()
                         .accept("table status may be out of date, because group " + job.group()
@@ -137,7 +142,8 @@ final class TableWorker {
         running.forEach((topic, one) -> {
             if (job.isUntilEnd() && !isSignalled && !one.task().isAtEnd()) {
                 throw new CliFailure(
-                        "TABLE_STOPPED", topic + ": " + one.task().report().note().reason());
+                        "TABLE_STOPPED",
+                        topic + ": " + one.task().report().note().reason());
             }
         });
     }

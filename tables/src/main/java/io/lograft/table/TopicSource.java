@@ -112,7 +112,8 @@ final class TopicSource implements AutoCloseable {
     Map<Integer, ReadMark> marks() {
         Map<Integer, ReadMark> marks = new HashMap<>();
         consumer.positions()
-                .forEach((partition, at) -> marks.put(partition.partition(), new ReadMark(at.offset(), at.leaderEpoch())));
+                .forEach((partition, at) ->
+                        marks.put(partition.partition(), new ReadMark(at.offset(), at.leaderEpoch())));
         return marks;
     }
 

@@ -174,7 +174,9 @@ final class RunTableCommand implements Callable<Integer> {
     }
 
     private static Optional<String> first(String... values) {
-        return Stream.of(values).filter(value -> value != null && !value.isBlank()).findFirst();
+        return Stream.of(values)
+                .filter(value -> value != null && !value.isBlank())
+                .findFirst();
     }
 
     private void require(boolean holds, String otherwise) {

@@ -34,8 +34,8 @@ public record TableDestination(Optional<String> url, Optional<String> catalog, S
         if (to.isEmpty() || (to.contains("://") && !to.startsWith(FILE + "/"))) {
             throw new CliFailure(CliFailure.USAGE, "--to must be a directory, file:///DIR or s3://BUCKET/PREFIX");
         }
-        return withoutLastSlash(
-                FILE + Path.of(to.replaceFirst("^file:(//)?", "")).toAbsolutePath().normalize());
+        return withoutLastSlash(FILE
+                + Path.of(to.replaceFirst("^file:(//)?", "")).toAbsolutePath().normalize());
     }
 
     private static String withoutLastSlash(String url) {

@@ -1,12 +1,12 @@
 package io.lograft.cli.table;
 
 import io.lograft.broker.report.Json;
+import io.lograft.broker.text.TerminalText;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.ClusterVerb;
 import io.lograft.cli.Result;
 import io.lograft.cli.ResultStream;
 import io.lograft.cli.Table;
-import io.lograft.broker.text.TerminalText;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
 import io.lograft.client.Lograft;
@@ -54,14 +54,16 @@ final class TableStatusCommand extends ClusterVerb {
             description = "The workers' group. Default: all whose names begin with lograft-table-.")
     private String group;
 
-    private record Row(String topic, @Json.Flat TableNote note, OptionalLong lag, String group, Optional<String> worker) {}
+    private record Row(
+            String topic, @Json.Flat TableNote note, OptionalLong lag, String group, Optional<String> worker) {}
 
     @Override
     protected Result run(CliContext context, Lograft cluster) {
         Optional<String> wanted = Optional.ofNullable(group)
                 .or(() -> to == null && catalog == null
                         ? Optional.empty()
-                        : Optional.of(TableDestination.of(to, catalog, namespace).usualGroup()));
+                        : Optional.of(
+                                TableDestination.of(to, catalog, namespace).usualGroup()));
         List<Row> rows = cluster.admin().groups().list().stream()
                 .map(GroupListing::groupId)
                 .filter(id -> wanted.map(id::equals).orElseGet(() -> id.startsWith(TableDestination.GROUP_PREFIX)))

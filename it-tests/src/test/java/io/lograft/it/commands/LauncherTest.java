@@ -112,6 +112,15 @@ class LauncherTest {
     }
 
     @Test
+    void inAContainerOnlyTheWorkerForTablesGetsItsJars() throws Exception {
+        String script = "echo \"$@ $CLASSPATH\"";
+
+        assertThat(container(script, "-b host:7400 table run --topic orders").orFail())
+                .contains("io.lograft.table.TableMain", "/lib/tables/*", "-Xmx512m");
+        assertThat(container(script, "table status").orFail()).doesNotContain("lib/tables");
+    }
+
+    @Test
     void theImagesDefaultsGiveWayToTheVariablesOfAComposeFile() throws Exception {
         assertThat(listenersAfter("KAFKA_LISTENERS=PLAINTEXT://:29092", ""))
                 .isEqualTo("| PLAINTEXT://:29092,grpc://:7400,http://:7402,registry://:8081");

@@ -87,6 +87,26 @@ class InstalledCopyTest {
     }
 
     @Test
+    void theJarsForTablesLieApartFromTheBrokersAndRepeatNoneOfThem() throws Exception {
+        Path lib = packageRoot.resolve("usr/lib/lograft/lib");
+        List<String> ofBrokers = artifactsIn(lib);
+
+        assertThat(ofBrokers).contains("avro").noneMatch(name -> name.matches(".*(iceberg|parquet|hadoop|tables).*"));
+        assertThat(artifactsIn(lib.resolve("tables")))
+                .contains("lograft-tables", "iceberg-core")
+                .doesNotContainAnyElementsOf(ofBrokers);
+    }
+
+    private static List<String> artifactsIn(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.endsWith(".jar"))
+                    .map(name -> name.replaceFirst("-\\d.*", ""))
+                    .toList();
+        }
+    }
+
+    @Test
     void theArchiveAndThePackageContainTheManualAndTheProtoFiles() throws Exception {
         Path home = unpack("copy");
 
@@ -132,6 +152,8 @@ class InstalledCopyTest {
         assertThat(command(next, "", "consume orders --from-beginning --until-end")
                         .lines())
                 .containsExactly("before", "without 1", "without 2", "without 3");
+        assertThat(command(next, "", "table run --topic orders --until-end --to " + directory.resolve("lake")))
+                .containsPattern("orders +4 +0 ");
         assertThat(names(former)).as("no caches, no logs").isEqualTo(shipped);
         assertThat(names(next)).isEqualTo(shipped);
     }

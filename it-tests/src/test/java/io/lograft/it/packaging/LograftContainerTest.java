@@ -65,6 +65,9 @@ class LograftContainerTest {
             var command = broker.execInContainer(
                     "sh", "-c", "LOGRAFT_JAVA_OPTS='-XX:AOTMode=on -XX:+PrintCommandLineFlags' lograft topic list");
             assertThat(command.getStdout()).as(command.getStderr()).contains("command.aot", "orders");
+
+            var table = broker.execInContainer("lograft table run --topic orders --to lake --until-end".split(" ", -1));
+            assertThat(table.getStdout()).as(table.getStderr()).containsPattern("orders +1 +0 ");
         }
     }
 }

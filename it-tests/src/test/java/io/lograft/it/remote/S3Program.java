@@ -59,7 +59,7 @@ public enum S3Program {
                     "-filer",
                     "-s3",
                     "-s3.config=s3.json",
-                    "-s3.port.iceberg=0",
+                    "-s3.port.iceberg=" + (port + CATALOG_PORT),
                     "-s3.port=" + port,
                     "-s3.port.grpc=" + (port + 1),
                     "-master.port=" + (port + 2),
@@ -72,6 +72,9 @@ public enum S3Program {
                     "-s3.localSocket=s3.sock");
         }
     };
+
+    /** How far SeaweedFS's Iceberg catalog is from its first port. */
+    static final int CATALOG_PORT = 8;
 
     /** Writes the configuration, and returns the command. The server may use ten ports from this one on. */
     abstract List<String> prepare(Path home, String host, int port) throws IOException;

@@ -93,6 +93,36 @@ public final class S3Server implements AfterEachCallback {
                 Optional.of("file:" + home.resolve("credentials")));
     }
 
+    /** Creates the bucket "warehouse" for the Iceberg catalog that only SeaweedFS has, and returns the catalog's URL. */
+    public String openCatalog() {
+        Commands.run(
+                "curl",
+                "--fail",
+                "--noproxy",
+                "*",
+                "--aws-sigv4",
+                "aws:amz:us-east-1:s3tables",
+                "--user",
+                ACCESS_KEY + ":" + SECRET_KEY,
+                "--request",
+                "PUT",
+                "--header",
+                "Content-Type: application/x-amz-json-1.1",
+                "--data",
+                "{\"name\":\"warehouse\"}",
+                access().endpoint().orElseThrow() + "/buckets");
+        return "http://" + host + ":" + (port + S3Program.CATALOG_PORT);
+    }
+
+    /** With a region and keys, pyiceberg asks nobody else for them. */
+    public List<String> pyicebergProperties() {
+        return List.of(
+                "s3.endpoint=" + access().endpoint().orElseThrow(),
+                "s3.region=us-east-1",
+                "s3.access-key-id=" + ACCESS_KEY,
+                "s3.secret-access-key=" + SECRET_KEY);
+    }
+
     /** The objects as the brokers see them. The caller closes it. */
     public ObjectStore store() {
         return ObjectStores.open(URL, access());

@@ -76,7 +76,7 @@ class ImageJavaTest {
     @Test
     void hasTheModulesThatOurJarsAndKafkasClientReferTo() throws Exception {
         String jdeps = "cd cli/target/dist/lib && \"$0/bin/jdeps\" --multi-release 25 --ignore-missing-deps"
-                + " --print-module-deps lograft-*.jar *kafka-clients*.jar";
+                + " --print-module-deps lograft-*.jar *kafka-clients*.jar ../../../../tables/target/dist/lograft-*.jar";
         String needed = Shell.inRoot()
                 .run(COMMAND_MAX, "sh", "-c", jdeps, System.getProperty("java.home"))
                 .orFail();
@@ -111,6 +111,7 @@ class ImageJavaTest {
             mirror(source, settings, "http://127.0.0.1:" + registry.getAddress().getPort());
             assertUploaded(new Operator(copy));
             decodeInCommandAndConsole();
+            writeATable();
 
             assertThat(source.brokers.said(1) + copy.said(1)).doesNotContain("NoClassDefFoundError");
         } finally {
@@ -225,6 +226,11 @@ class ImageJavaTest {
             String records = console("api/records?topic=orders");
             return records.contains("avro") && records.contains("proto");
         });
+    }
+
+    private void writeATable() throws Exception {
+        assertThat(run("bin/lograft table run --topic orders --until-end --to " + directory.resolve("lake")))
+                .containsPattern("orders +3 +0 ");
     }
 
     private String console(String path) throws Exception {

@@ -61,10 +61,12 @@ final class ColumnChoice {
         // A dot separates the names of nested columns. This is Iceberg's own escape for it.
         String plain = field.name().isEmpty() ? "_" : field.name().replace(".", "_x2E");
         for (int attempt = 0; ; attempt++) {
-            String name = attempt == 0 ? plain : plain + "__" + label(field.shape()) + (attempt == 1 ? "" : "_" + attempt);
+            String name =
+                    attempt == 0 ? plain : plain + "__" + label(field.shape()) + (attempt == 1 ? "" : "_" + attempt);
             String lower = name.toLowerCase(Locale.ROOT);
             NestedField column = byName.get(name);
-            boolean isUsable = column == null ? !taken.contains(lower) : holds(column, field) && !isOfSibling(column, field);
+            boolean isUsable =
+                    column == null ? !taken.contains(lower) : holds(column, field) && !isOfSibling(column, field);
             if (isUsable && !isReserved.test(lower)) {
                 return name;
             }
@@ -122,7 +124,8 @@ final class ColumnChoice {
 
     /** The comment of a new column, or null. */
     static String docFor(ValueShape.Field field) {
-        String doc = (isJson(field.shape()) ? JSON_DOC + " " : "") + (field.message().isEmpty() ? "" : numberText(field));
+        String doc =
+                (isJson(field.shape()) ? JSON_DOC + " " : "") + (field.message().isEmpty() ? "" : numberText(field));
         return doc.isEmpty() ? null : doc.strip();
     }
 

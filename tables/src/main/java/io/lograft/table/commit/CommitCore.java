@@ -86,7 +86,8 @@ public final class CommitCore {
         if (way.equals(Optional.of(Adoption.OFFSETS))) {
             // The epochs of another topic say nothing about this one.
             stored.marks()
-                    .forEach((partition, mark) -> marks.put(partition, isSameTopic() ? mark : ReadMark.at(mark.offset())));
+                    .forEach((partition, mark) ->
+                            marks.put(partition, isSameTopic() ? mark : ReadMark.at(mark.offset())));
         }
         way.ifPresent(chosen -> notes.add("adopted " + origin + " after " + stored.origin()
                 + (chosen == Adoption.OFFSETS ? ", at the same offsets" : ", from its start")));

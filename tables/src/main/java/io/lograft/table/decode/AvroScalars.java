@@ -29,7 +29,8 @@ final class AvroScalars {
     private AvroScalars() {}
 
     static AvroPart of(Schema type) {
-        String logical = type.getLogicalType() == null ? "" : type.getLogicalType().getName();
+        String logical =
+                type.getLogicalType() == null ? "" : type.getLogicalType().getName();
         return switch (type.getType()) {
             case BOOLEAN -> new AvroPart(ValueShape.BOOLEAN, BinaryDecoder::readBoolean);
             case FLOAT -> new AvroPart(ValueShape.FLOAT, BinaryDecoder::readFloat);

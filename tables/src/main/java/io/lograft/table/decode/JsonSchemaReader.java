@@ -70,7 +70,8 @@ final class JsonSchemaReader implements PayloadReader {
             }
             return TypedValue.of(columns, value);
         } catch (JsonProcessingException malformed) {
-            throw new DecodeException("it is not valid JSON: " + DecodeException.shortened(malformed.getOriginalMessage()));
+            throw new DecodeException(
+                    "it is not valid JSON: " + DecodeException.shortened(malformed.getOriginalMessage()));
         }
     }
 
@@ -78,11 +79,18 @@ final class JsonSchemaReader implements PayloadReader {
         JsonOutline outline = new JsonOutline(document, schema);
         return switch (outline.type()) {
             case "string" ->
-                new Part(ValueShape.STRING, in -> at(in, in.hasToken(JsonToken.VALUE_STRING), "a string").getText());
+                new Part(
+                        ValueShape.STRING,
+                        in -> at(in, in.hasToken(JsonToken.VALUE_STRING), "a string")
+                                .getText());
             case "boolean" ->
-                new Part(ValueShape.BOOLEAN, in -> at(in, in.currentToken().isBoolean(), "a boolean").getBooleanValue());
+                new Part(
+                        ValueShape.BOOLEAN,
+                        in -> at(in, in.currentToken().isBoolean(), "a boolean").getBooleanValue());
             case "number" ->
-                new Part(ValueShape.DOUBLE, in -> at(in, in.currentToken().isNumeric(), "a number").getDoubleValue());
+                new Part(
+                        ValueShape.DOUBLE,
+                        in -> at(in, in.currentToken().isNumeric(), "a number").getDoubleValue());
             case "integer" -> new Part(ValueShape.LONG, JsonSchemaReader::whole);
             case "array" -> budget.compile(outline.identity(), 1, () -> array(compile(outline.items())), () -> AS_TEXT);
             case "object" ->
@@ -120,7 +128,8 @@ final class JsonSchemaReader implements PayloadReader {
                     others = others == null ? new StringJoiner(",", "{", "}") : others;
                     others.add(otherMember(in, name));
                 } else {
-                    throw new DecodeException("the schema allows no property '" + DecodeException.shortened(name) + "'");
+                    throw new DecodeException(
+                            "the schema allows no property '" + DecodeException.shortened(name) + "'");
                 }
             }
             if (others != null) {

@@ -147,7 +147,8 @@ final class ProtobufReader implements PayloadReader {
             case INT32, SINT32, SFIXED32 -> new Part(ValueShape.INT, value -> value);
             case INT64, SINT64, SFIXED64 -> new Part(ValueShape.LONG, value -> value);
             case UINT32, FIXED32 -> new Part(ValueShape.LONG, value -> Integer.toUnsignedLong((Integer) value));
-            case UINT64, FIXED64 -> new Part(UNSIGNED_LONG, value -> new BigDecimal(Long.toUnsignedString((Long) value)));
+            case UINT64, FIXED64 ->
+                new Part(UNSIGNED_LONG, value -> new BigDecimal(Long.toUnsignedString((Long) value)));
             case FLOAT -> new Part(ValueShape.FLOAT, value -> value);
             case DOUBLE -> new Part(ValueShape.DOUBLE, value -> value);
             case STRING -> new Part(ValueShape.STRING, value -> value);

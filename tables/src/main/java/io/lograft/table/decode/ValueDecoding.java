@@ -90,7 +90,8 @@ public final class ValueDecoding {
 
     private PayloadReader bySubject(String name) throws IOException {
         return PayloadReader.of(registry.newest(name)
-                .orElseThrow(() -> new IOException("the registry has no subject '" + name + "', which --subject names")));
+                .orElseThrow(
+                        () -> new IOException("the registry has no subject '" + name + "', which --subject names")));
     }
 
     /** In a topic that has schemas, a value without one is an error. In any other it is just bytes. */

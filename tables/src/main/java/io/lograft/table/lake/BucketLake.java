@@ -67,11 +67,13 @@ public final class BucketLake implements LakeStore {
     public void list(String folderUrl, String prefix, Consumer<String> names) throws IOException {
         for (String last = prefix; ; ) {
             String after = last;
-            List<String> page = call(folderUrl + "/", (bucket, folder) -> bucket.list(folder, folder + after).stream()
-                    .map(ObjectStore.Listed::key)
-                    .map(key -> key.substring(folder.length()))
-                    .takeWhile(name -> name.startsWith(prefix))
-                    .toList());
+            List<String> page = call(
+                    folderUrl + "/",
+                    (bucket, folder) -> bucket.list(folder, folder + after).stream()
+                            .map(ObjectStore.Listed::key)
+                            .map(key -> key.substring(folder.length()))
+                            .takeWhile(name -> name.startsWith(prefix))
+                            .toList());
             if (page.isEmpty()) {
                 return;
             }
@@ -95,7 +97,8 @@ public final class BucketLake implements LakeStore {
     private <T> T call(String url, Call<T> call) throws IOException {
         Matcher parts = URL.matcher(url);
         if (!parts.matches()) {
-            throw new IOException("the table has the file " + url + ", which is in no bucket; name its directory with --to");
+            throw new IOException(
+                    "the table has the file " + url + ", which is in no bucket; name its directory with --to");
         }
         String bucketUrl = S3Access.SCHEME + parts.group(1);
         Optional<String> fault = access.faultWith(bucketUrl);

@@ -2,11 +2,11 @@ package io.lograft.table.lake;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.ArrayList;
-import java.util.List;
 import org.apache.iceberg.ManifestFile;
 import org.apache.iceberg.ManifestFiles;
 import org.apache.iceberg.Snapshot;
@@ -31,9 +31,12 @@ final class OrphanSweep {
     void run(Instant now) throws IOException {
         String folder = table.location() + "/data";
         LakeStore store = lake.files().store();
-        store.list(folder, DataFileName.PREFIX + table.uuid(), name -> DataFileName.of(name)
-                .filter(file -> file.isOlderThan(DataFileName.ORPHAN_AGE, now))
-                .ifPresent(old -> consider(name)));
+        store.list(
+                folder,
+                DataFileName.PREFIX + table.uuid(),
+                name -> DataFileName.of(name)
+                        .filter(file -> file.isOlderThan(DataFileName.ORPHAN_AGE, now))
+                        .ifPresent(old -> consider(name)));
         // Names are compared and not URLs, because one file can be written as s3://, s3a://, file:/ or file:///.
         Set<String> orphans = new HashSet<>(sample);
         table.refresh();
@@ -61,7 +64,8 @@ final class OrphanSweep {
             }
             for (ManifestFile manifest : snapshot.dataManifests(table.io())) {
                 if (seen.add(manifest.path())) {
-                    try (CloseableIterable<String> urls = ManifestFiles.readPaths(manifest, table.io(), table.specs())) {
+                    try (CloseableIterable<String> urls =
+                            ManifestFiles.readPaths(manifest, table.io(), table.specs())) {
                         urls.forEach(url -> names.remove(DataFileName.lastPartOf(url)));
                     }
                 }

@@ -78,7 +78,8 @@ public final class RestCatalogClient implements LakeCatalog {
         }
         return catalog.buildTable(session, name, RecordColumns.SCHEMA)
                 .withPartitionSpec(RecordColumns.BY_DAY)
-                .withLocation(destination.url().map(url -> url + "/" + name.name()).orElse(null))
+                .withLocation(
+                        destination.url().map(url -> url + "/" + name.name()).orElse(null))
                 .withProperties(LakeTable.firstProperties(origin))
                 .withProperty("write.metadata.delete-after-commit.enabled", "true")
                 .create();

@@ -2,7 +2,6 @@ package io.lograft.table.lake;
 
 import io.lograft.table.commit.TablePosition;
 import java.io.IOException;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -80,7 +79,8 @@ final class SmallFileMerge {
                 }
             }
         }
-        Integer today = (int) LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC).toEpochDay();
+        Integer today =
+                (int) LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC).toEpochDay();
         List<List<DataFile>> groups = new ArrayList<>();
         byDay.forEach((day, files) ->
                 groups.addAll(MergePolicy.groups(files, DataFile::fileSizeInBytes, !Objects.equals(day, today))));

@@ -1,0 +1,128 @@
+package io.lograft.table;
+
+import com.google.gson.JsonObject;
+import io.lograft.broker.schema.SchemaFinder;
+import io.lograft.broker.schema.format.InvalidSchemaException;
+import io.lograft.broker.schema.format.ParsedSchema;
+import io.lograft.broker.schema.format.SchemaEnvelope;
+import io.lograft.broker.schema.format.SchemaFormat;
+import io.lograft.broker.schema.format.parser.SchemaParser;
+import io.lograft.table.decode.ValueDecoding;
+import io.lograft.table.lake.LakeTable;
+import io.lograft.table.lake.TestLake;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.apache.iceberg.DataFile;
+import org.apache.iceberg.data.Record;
+import org.apache.iceberg.types.Type;
+import org.apache.iceberg.types.Types;
+
+/** Takes values through a registry, the columns and Parquet, and shows what a reader gets. Write ' for " in all texts. */
+final class TableRig {
+    final TestLake lake = new TestLake();
+    Optional<String> subject = Optional.empty();
+    boolean isRegistryDown;
+
+    private final List<ParsedSchema> schemas = new ArrayList<>();
+    private HeldRound round = new HeldRound();
+    private long offset;
+
+    /** The following values have this schema. */
+    TableRig schema(SchemaFormat format, String text) throws InvalidSchemaException {
+        schemas.add(SchemaParser.ofNew(format, text.replace('\'', '"'), List.of()));
+        return this;
+    }
+
+    TableRig avroFields(String fields) throws InvalidSchemaException {
+        return schema(SchemaFormat.AVRO, "{'type':'record','name':'R','fields':[" + fields + "]}");
+    }
+
+    byte[] payloadOf(String json) throws IOException {
+        return schemas.getLast().payloadOf(json.replace('\'', '"'), "");
+    }
+
+    TableRig value(String json) throws IOException {
+        return payload(payloadOf(json));
+    }
+
+    TableRig payload(byte[] payload) {
+        return raw(SchemaEnvelope.prefixed(schemas.size(), payload));
+    }
+
+    TableRig raw(byte[] value) {
+        return add(new HeldRound.Entry(0, offset, 0, 0, null, value, List.of()));
+    }
+
+    TableRig add(HeldRound.Entry entry) {
+        round.add(entry);
+        offset++;
+        return this;
+    }
+
+    List<DataFile> commit() throws IOException {
+        LakeTable table = lake.load();
+        ValueDecoding decoding = new ValueDecoding(SchemaFinder.of(this::answer), "orders", subject);
+        List<DataFile> files = new RoundWriter(table, decoding, TestLake.NOW).write(round);
+        round = new HeldRound();
+        table.append(TestLake.commitOf(table.position(), offset), files, TestLake.NOW);
+        return files;
+    }
+
+    private String answer(String path) throws IOException {
+        if (isRegistryDown) {
+            throw new IOException("the registry is down");
+        }
+        int id = path.startsWith("/subjects/") ? schemas.size() : Integer.parseInt(path.replaceAll(".*ids/|\\?.*", ""));
+        if (id < 1 || id > schemas.size()) {
+            return null;
+        }
+        JsonObject json = new JsonObject();
+        json.addProperty("schemaType", schemas.get(id - 1).format().name());
+        json.addProperty("schema", schemas.get(id - 1).text());
+        return json.toString();
+    }
+
+    /** Commits, and returns each row without its nulls and without the columns that every row has. */
+    List<String> rows() throws IOException {
+        commit();
+        return lake.rows().stream().map(TableRig::text).toList();
+    }
+
+    /** The columns of the values. */
+    String columns() throws IOException {
+        return lake.load().schema().columns().stream()
+                .skip(10)
+                .map(TableRig::text)
+                .collect(Collectors.joining(", "));
+    }
+
+    private static String text(Object value) {
+        return switch (value) {
+            case Record row ->
+                row.struct().fields().stream()
+                        .filter(field -> field.fieldId() > 13 || field.name().matches("_error|_raw"))
+                        .filter(field -> row.getField(field.name()) != null)
+                        .map(field -> field.name() + "=" + text(row.getField(field.name())))
+                        .collect(Collectors.joining(" ", "(", ")"));
+            case List<?> list -> list.stream().map(TableRig::text).toList().toString();
+            case Map<?, ?> map ->
+                map.entrySet().stream()
+                        .map(entry -> entry.getKey() + ":" + text(entry.getValue()))
+                        .collect(Collectors.joining(" ", "{", "}"));
+            case ByteBuffer buffer -> {
+                byte[] bytes = new byte[buffer.remaining()];
+                buffer.duplicate().get(bytes);
+                yield HexFormat.of().formatHex(bytes);
+            }
+            case Types.NestedField field -> field.name() + " " + text(field.type());
+            case Type type when type.isNestedType() -> text(type.asNestedType().fields());
+            case null, default -> String.valueOf(value).replace('"', '\'');
+        };
+    }
+}

@@ -1,0 +1,58 @@
+package io.lograft.table;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchRule;
+
+/** What the packages of the worker may use. */
+@AnalyzeClasses(packages = "io.lograft.table", importOptions = ImportOption.DoNotIncludeTests.class)
+final class TablesArchitectureTest {
+    @ArchTest
+    static final ArchRule THE_COMMIT_IS_DECIDED_PURELY = classes()
+            .that()
+            .resideInAPackage("..table.commit")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(
+                    "..table.commit",
+                    "io.lograft.cli.table",
+                    "io.lograft.model",
+                    "com.google.gson",
+                    "java.lang..",
+                    "java.util",
+                    "java.util.function",
+                    "java.util.stream");
+
+    @ArchTest
+    static final ArchRule COLUMNS_KNOW_NO_FORMAT_AND_NO_FILE = classes()
+            .that()
+            .resideInAPackage("..table.column")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(
+                    "..table.column",
+                    "org.apache.iceberg",
+                    "org.apache.iceberg.data",
+                    "org.apache.iceberg.types",
+                    "java.lang..",
+                    "java.util..");
+
+    @ArchTest
+    static final ArchRule DECODING_AND_THE_LAKE_DO_NOT_KNOW_THE_WORKER = noClasses()
+            .that()
+            .resideInAnyPackage("..table.decode", "..table.lake")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.lograft.table");
+
+    /** Both would search for credentials, in the end at a cloud's metadata address. */
+    @ArchTest
+    static final ArchRule FILES_GO_THROUGH_OUR_OWN_STORES = noClasses()
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("software.amazon..", "org.apache.iceberg.aws..", "org.apache.hadoop..");
+}

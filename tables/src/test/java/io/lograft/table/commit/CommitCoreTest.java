@@ -1,0 +1,127 @@
+package io.lograft.table.commit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.cli.table.TableJob.Adoption;
+import io.lograft.model.OffsetGaps;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class CommitCoreTest {
+    private static final TopicOrigin ORIGIN = new TopicOrigin("c", "t");
+    private static final ReadMark MARK = new ReadMark(150, 3);
+    private static final TablePosition STORED = new TablePosition(ORIGIN, Map.of(0, MARK), 2);
+
+    private final CommitCore core = new CommitCore(Optional.empty(), false);
+
+    private static TopicFacts.Log from(long start) {
+        return new TopicFacts.Log(start, start + 500, OffsetGaps.NONE, -1);
+    }
+
+    private static TopicFacts topic(TopicOrigin origin, TopicFacts.Log log) {
+        return new TopicFacts(origin, 1, Map.of(0, log));
+    }
+
+    private static CommitCore.Start at(ReadMark mark) {
+        return new CommitCore.ReadFrom(Map.of(0, mark));
+    }
+
+    @Test
+    void theStoredFormIsFixed() {
+        String text = "{\"version\":1,\"cluster\":\"c\",\"topic\":\"t\",\"errorRows\":2,\"offsets\":{\"0\":[150,3]}}";
+
+        assertThat(STORED.encoded()).isEqualTo(text);
+        assertThat(TablePosition.decode(text)).isEqualTo(STORED);
+    }
+
+    @Test
+    void aNewTableBeginsAtTheFirstRecordsOnceAllAreKnown() {
+        TablePosition empty = TablePosition.ofNewTable(ORIGIN);
+
+        assertThat(core.begin(empty, topic(ORIGIN, from(40)))).isEqualTo(at(ReadMark.at(40)));
+        assertThat(core.begin(empty, new TopicFacts(ORIGIN, 2, Map.of(0, from(40)))))
+                .isEqualTo(new CommitCore.Wait("partition 1 has no leader"));
+    }
+
+    @Test
+    void anIdleRoundCommitsNothing() {
+        core.begin(STORED, topic(ORIGIN, from(0)));
+        core.reached(Map.of(0, MARK));
+
+        assertThat(core.end(Optional.of(ORIGIN))).isEmpty();
+    }
+
+    @Test
+    void afterALossThePositionStaysUntilANewRecordComes() {
+        core.begin(STORED, topic(ORIGIN, from(0)));
+        core.reached(Map.of(0, core.diverged(0, 100)));
+        assertThat(core.end(Optional.of(ORIGIN))).isEmpty();
+
+        core.reached(Map.of(0, new ReadMark(101, 4)));
+        TableCommit commit = core.end(Optional.of(ORIGIN)).orElseThrow();
+
+        assertThat(commit.to().marks()).containsEntry(0, new ReadMark(101, 4));
+        assertThat(commit.notes()).containsExactly("partition 0 lost offsets 100 to 149, whose rows stay in the table");
+    }
+
+    @Test
+    void deletedRecordsStopTheTableUntilTheGapIsAccepted() {
+        TopicFacts topic = new TopicFacts(ORIGIN, 2, Map.of(0, from(200), 1, from(7)));
+        assertThat(((CommitCore.Stop) core.begin(STORED, topic)).reason())
+                .contains("offsets 150 to 199 of partition 0, offsets 0 to 6 of partition 1", "--accept-gap");
+
+        CommitCore accepting = new CommitCore(Optional.empty(), true);
+        assertThat(accepting.begin(STORED, topic))
+                .isEqualTo(new CommitCore.ReadFrom(Map.of(0, ReadMark.at(200), 1, ReadMark.at(7))));
+        assertThat(accepting.end(Optional.of(ORIGIN)).orElseThrow().notes()).hasSize(2);
+    }
+
+    @Test
+    void theJumpAfterARestoreIsNoLoss() {
+        long after = 2 * OffsetGaps.STEP;
+        TopicFacts.Log log = new TopicFacts.Log(after, after, new OffsetGaps(List.of(100L, after)), 4);
+
+        assertThat(core.begin(STORED, topic(ORIGIN, log))).isEqualTo(at(ReadMark.at(after)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "other, t, AUTO, 150, 3",
+        "c, other, AUTO, 20, -1",
+        "other, other, OFFSETS, 150, -1",
+        "other, other, START, 20, -1"
+    })
+    void anotherOriginNeedsAnAdoption(String cluster, String id, Adoption adoption, long offset, int epoch) {
+        TopicFacts topic = topic(new TopicOrigin(cluster, id), from(20));
+        assertThat(((CommitCore.Stop) core.begin(STORED, topic)).reason()).contains("--adopt");
+
+        CommitCore adopting = new CommitCore(Optional.of(adoption), false);
+        assertThat(adopting.begin(STORED, topic)).isEqualTo(at(new ReadMark(offset, epoch)));
+        TablePosition adopted =
+                adopting.end(Optional.of(topic.origin())).orElseThrow().to();
+
+        assertThat(adopting.begin(adopted, topic)).isInstanceOf(CommitCore.ReadFrom.class);
+        assertThat(adopting.begin(STORED, topic)).as("a second time").isInstanceOf(CommitCore.Stop.class);
+    }
+
+    @Test
+    void theOffsetsOfAnotherTopicInAnotherClusterAreNotGuessed() {
+        CommitCore adopting = new CommitCore(Optional.of(Adoption.AUTO), false);
+
+        assertThat(((CommitCore.Stop) adopting.begin(STORED, topic(new TopicOrigin("x", "y"), from(0)))).reason())
+                .contains("--adopt offsets", "--adopt start");
+    }
+
+    @Test
+    void theLastRecordsOfADeletedTopicAreCommittedButNoneOfAnotherCluster() {
+        core.begin(STORED, topic(ORIGIN, from(0)));
+        core.reached(Map.of(0, new ReadMark(160, 3)));
+
+        assertThat(core.end(Optional.empty())).isPresent();
+        assertThat(core.end(Optional.of(new TopicOrigin("rehearsal", "t")))).isEmpty();
+    }
+}

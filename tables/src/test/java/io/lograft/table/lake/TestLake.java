@@ -1,0 +1,124 @@
+package io.lograft.table.lake;
+
+import io.lograft.table.column.RecordColumns;
+import io.lograft.table.commit.ReadMark;
+import io.lograft.table.commit.TableCommit;
+import io.lograft.table.commit.TablePosition;
+import io.lograft.table.commit.TopicOrigin;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import org.apache.iceberg.DataFile;
+import org.apache.iceberg.FileScanTask;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.data.GenericRecord;
+import org.apache.iceberg.data.Record;
+import org.apache.iceberg.data.parquet.GenericParquetReaders;
+import org.apache.iceberg.io.CloseableIterable;
+import org.apache.iceberg.parquet.Parquet;
+
+/** A store in memory with one table, and a reader for it. */
+public class TestLake implements LakeStore {
+    static final String LOCATION = "file:///lake/orders";
+    static final TopicOrigin ORIGIN = new TopicOrigin("cluster", "topic");
+
+    /** Long before the real time, which Iceberg gives its snapshots. */
+    public static final Instant NOW = Instant.parse("2020-01-10T12:00:00Z");
+
+    final NavigableMap<String, byte[]> files = new ConcurrentSkipListMap<>();
+
+    /** As a worker that has just started. */
+    public LakeTable load() throws IOException {
+        return new PathCatalog(this, LOCATION).load(ORIGIN);
+    }
+
+    /** Writes and commits a row for each offset from the table's position up to this one. */
+    static boolean appendUpTo(LakeTable table, long end) throws IOException {
+        TablePosition from = table.position();
+        DayWriter writer = table.writerOf(0, NOW);
+        for (long offset = offsetOf(table); offset < end; offset++) {
+            writer.write(rowAt(table, offset));
+        }
+        return table.append(commitOf(from, end), writer.finish(), NOW);
+    }
+
+    static Record rowAt(LakeTable table, Object offset) {
+        return GenericRecord.create(table.schema()).copy(RecordColumns.OFFSET, offset);
+    }
+
+    static long offsetOf(LakeTable table) {
+        return table.position().marks().getOrDefault(0, ReadMark.at(0)).offset();
+    }
+
+    public static TableCommit commitOf(TablePosition from, long end) {
+        return new TableCommit(from, new TablePosition(ORIGIN, Map.of(0, new ReadMark(end, 0)), 0), List.of());
+    }
+
+    List<DataFile> dataFiles() throws IOException {
+        List<DataFile> found = new ArrayList<>();
+        try (CloseableIterable<FileScanTask> tasks = load().iceberg().newScan().planFiles()) {
+            tasks.forEach(task -> found.add(task.file()));
+        }
+        return found;
+    }
+
+    /** In the order of their offsets. */
+    public List<Record> rows() throws IOException {
+        Table table = load().iceberg();
+        List<Record> rows = new ArrayList<>();
+        for (DataFile file : dataFiles()) {
+            try (CloseableIterable<Record> stored = Parquet.read(table.io().newInputFile(file.location()))
+                    .project(table.schema())
+                    .createReaderFunc(type -> GenericParquetReaders.buildReader(table.schema(), type))
+                    .build()) {
+                stored.forEach(rows::add);
+            }
+        }
+        rows.sort(Comparator.comparing(row -> (Long) row.getField(RecordColumns.OFFSET)));
+        return rows;
+    }
+
+    List<Long> offsets() throws IOException {
+        return rows().stream()
+                .map(row -> (Long) row.getField(RecordColumns.OFFSET))
+                .toList();
+    }
+
+    @Override
+    public Optional<byte[]> read(String url) throws IOException {
+        return Optional.ofNullable(files.get(url));
+    }
+
+    @Override
+    public void write(String url, List<ByteBuffer> parts) throws IOException {
+        ByteBuffer whole = ByteBuffer.allocate(
+                parts.stream().mapToInt(ByteBuffer::remaining).sum());
+        parts.forEach(whole::put);
+        files.put(url, whole.array());
+    }
+
+    @Override
+    public boolean create(String url, byte[] content) throws IOException {
+        return files.putIfAbsent(url, content) == null;
+    }
+
+    @Override
+    public void list(String folderUrl, String prefix, Consumer<String> names) {
+        files.keySet().stream()
+                .filter(url -> url.startsWith(folderUrl + "/" + prefix))
+                .forEach(url -> names.accept(url.substring(folderUrl.length() + 1)));
+    }
+
+    @Override
+    public void delete(String url) {
+        files.remove(url);
+    }
+}
