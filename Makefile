@@ -36,6 +36,7 @@
 #   make bench-validation  the CPU time that schema validation costs (bench/validation.sh)
 #   make bench-clients    the CPU time of the Python and Node.js packages, beside confluent-kafka and KafkaJS (bench/clients.sh)
 #   make bench-tiering    what tiered storage costs writers and readers, and saves moves (bench/tiering.sh)
+#   make bench-tables     the CPU time and the heap of a backfill into an Iceberg table (bench/tables.sh)
 #   make bench-console    how soon the console answers with 10,000 topics and groups (bench/console.sh)
 #   make bench-many       10,000 partitions on one broker and on each of three (bench/many.sh says what can be set)
 #   make bench-restart    how soon a broker with 50 GB in 1,000 partitions serves again (bench/restart.sh)
@@ -190,6 +191,10 @@ bench-clients:
 .PHONY: bench-tiering
 bench-tiering:
 	bench/tiering.sh
+
+.PHONY: bench-tables
+bench-tables:
+	bench/tables.sh
 
 bench-transactions:
 	bench/transactions.sh

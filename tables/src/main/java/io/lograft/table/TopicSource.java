@@ -58,6 +58,9 @@ final class TopicSource implements AutoCloseable {
 
     TopicFacts describe() {
         String clusterId = cluster.admin().describeCluster().clusterId();
+        if (clusterId.isEmpty()) {
+            throw new LograftException(ErrorCode.UNAVAILABLE, "the broker is starting, and does not know its cluster yet");
+        }
         TopicDescription described = cluster.admin().describeTopic(topic);
         Map<Integer, TopicFacts.Log> logs = new HashMap<>();
         for (TopicDescription.Partition partition : described.partitions()) {

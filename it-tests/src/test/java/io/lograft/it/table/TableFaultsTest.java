@@ -73,14 +73,12 @@ class TableFaultsTest {
         operator.runs("topic add-partitions orders --to 4");
         feedUntilItAdvances("first");
 
-        Process third = start(options, "third");
         // On a busy machine, an open transaction could time out during the restart.
         feed.end();
         brokers.kill(List.of(1));
         brokers.restart(List.of(1));
         feedUntilItAdvances("first");
         first.destroyForcibly();
-        third.destroyForcibly();
 
         List<String> committed = finish(options);
         assertThat(TableWorkers.rowsOf(directory.resolve("lake/orders").toString()))

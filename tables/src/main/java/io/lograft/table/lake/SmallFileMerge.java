@@ -1,5 +1,9 @@
 package io.lograft.table.lake;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.apache.iceberg.exceptions.ValidationException;
+import org.apache.iceberg.exceptions.CommitFailedException;
 import io.lograft.table.commit.TablePosition;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -24,6 +28,8 @@ import org.apache.iceberg.parquet.Parquet;
 
 /** Rewrites the small files that workers have written. It leaves out files from which another program has deleted rows. */
 final class SmallFileMerge {
+    private static final Logger LOG = LoggerFactory.getLogger(SmallFileMerge.class);
+
     /** No records are written meanwhile, so the rest waits for the next time. */
     private static final long BYTES_MAX = 256 << 20;
 
@@ -58,7 +64,11 @@ final class SmallFileMerge {
             throw new IllegalStateException("a merge has made " + rowsOf(written) + " rows of " + rowsOf(replaced));
         }
         if (!replaced.isEmpty() && written.stream().noneMatch(file -> LakeTable.isTooOld(file, clock.instant()))) {
-            commit(snapshot, replaced, written);
+            try {
+                commit(snapshot, replaced, written);
+            } catch (ValidationException | CommitFailedException overtaken) {
+                LOG.debug("another writer has changed {} during a merge, which is dropped", table.name(), overtaken);
+            }
         }
     }
 

@@ -74,8 +74,9 @@ class TableUpkeepTest {
         LakeTable rival = lake.load();
         upkeepAt(NOW);
 
-        assertThatThrownBy(() -> TableUpkeep.run(rival, InstantSource.fixed(NOW)))
-                .hasMessageContaining("Missing required files");
+        TableUpkeep.run(rival, InstantSource.fixed(NOW));
+
+        assertThat(lake.dataFiles()).hasSize(1);
         assertThat(lake.offsets()).containsExactly(0L, 1L, 2L);
     }
 
