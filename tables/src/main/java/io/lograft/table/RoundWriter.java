@@ -99,8 +99,8 @@ final class RoundWriter {
     private GenericRecord withValue(HeldRound.Entry record) throws IOException {
         ValueDecoding.Outcome outcome = decoding.decode(record.value(), record.headers());
         GenericRecord row = switch (outcome) {
-            case ValueDecoding.Unreadable bad -> withError(record, bad.reason());
-            case ValueDecoding.Readable good -> {
+            case ValueDecoding.Undecodable bad -> withError(record, bad.reason());
+            case ValueDecoding.Decodable good -> {
                 TypedValue value = good.value();
                 Optional<ColumnMapping> mapping = mappingOf(value.columns());
                 yield mapping.isPresent()

@@ -219,7 +219,8 @@ final class TableTask implements Runnable {
             core.reached(source.marks());
             ReadMark again = core.diverged(divergence.partition(), divergence.offset());
             source.seek(divergence.partition(), again);
-            proven.merge(divergence.partition(), again, BinaryOperator.minBy(Comparator.comparing(ReadMark::offset)));
+            proven.merge(
+                    divergence.partition(), again, BinaryOperator.minBy(Comparator.comparingLong(ReadMark::offset)));
         } finally {
             setup.memory().hold(round.sizeBytes() - bytesBefore);
         }

@@ -59,7 +59,8 @@ final class TopicSource implements AutoCloseable {
     TopicFacts describe() {
         String clusterId = cluster.admin().describeCluster().clusterId();
         if (clusterId.isEmpty()) {
-            throw new LograftException(ErrorCode.UNAVAILABLE, "the broker is starting, and does not know its cluster yet");
+            throw new LograftException(
+                    ErrorCode.UNAVAILABLE, "the broker is starting, and does not know its cluster yet");
         }
         TopicDescription described = cluster.admin().describeTopic(topic);
         Map<Integer, TopicFacts.Log> logs = new HashMap<>();

@@ -28,8 +28,6 @@ import org.apache.kafka.common.serialization.StringDeserializer;
  */
 final class TransactionFeed implements AutoCloseable {
     private static final String TOPIC = "orders";
-    private static final String SCHEMA =
-            "{'type':'record','name':'Order','fields':[{'name':'text','type':'string'}%s]}";
     private static final int RECORDS_EACH = 40;
 
     private final Lograft cluster;
@@ -45,8 +43,11 @@ final class TransactionFeed implements AutoCloseable {
     TransactionFeed(String bootstrap) throws IOException {
         cluster = Lograft.connect(bootstrap);
         for (String more : List.of("", ",{'name':'more','type':'string','default':''}")) {
-            SchemaDefinition schema =
-                    SchemaDefinition.of("AVRO", SCHEMA.formatted(more).replace('\'', '"'));
+            SchemaDefinition schema = SchemaDefinition.of(
+                    "AVRO",
+                    "{'type':'record','name':'Order','fields':[{'name':'text','type':'string'}%s]}"
+                            .formatted(more)
+                            .replace('\'', '"'));
             versions.add(RecordEncoder.of(
                     cluster.admin().schemas(), cluster.admin().schemas().register(TOPIC + "-value", schema), ""));
         }

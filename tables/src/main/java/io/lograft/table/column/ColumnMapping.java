@@ -13,8 +13,6 @@ import org.apache.iceberg.types.Types;
 
 /** How the values of one shape become rows of one version of a table's schema. */
 public final class ColumnMapping {
-    private static final Predicate<String> NONE_RESERVED = name -> false;
-
     private final List<ColumnChange> changes = new ArrayList<>();
     private final UnaryOperator<Object> toRow;
 
@@ -81,7 +79,7 @@ public final class ColumnMapping {
                 yield ScalarWidths.conversion(type, scalar.type());
             }
             case ValueShape.AsJson json -> UnaryOperator.identity();
-            case ValueShape.Struct struct -> struct(column.fieldId(), type.asStructType(), struct, NONE_RESERVED);
+            case ValueShape.Struct struct -> struct(column.fieldId(), type.asStructType(), struct, name -> false);
             case ValueShape.ListOf list ->
                 ofList(conversion(type.asListType().fields().getFirst(), list.element()));
             case ValueShape.MapOf map ->
@@ -114,10 +112,12 @@ public final class ColumnMapping {
             case ValueShape.Scalar scalar -> scalar.type();
             case ValueShape.AsJson json -> ValueShape.STRING.type();
             case ValueShape.ListOf list -> Types.ListType.ofOptional(++addedCount, newType(list.element()));
-            case ValueShape.MapOf map ->
-                Types.MapType.ofOptional(++addedCount, ++addedCount, map.key().type(), newType(map.value()));
+            case ValueShape.MapOf map -> {
+                int keyId = ++addedCount;
+                yield Types.MapType.ofOptional(keyId, ++addedCount, map.key().type(), newType(map.value()));
+            }
             case ValueShape.Struct struct -> {
-                ColumnChoice choice = new ColumnChoice(List.of(), NONE_RESERVED);
+                ColumnChoice choice = new ColumnChoice(List.of(), name -> false);
                 List<Types.NestedField> fields = new ArrayList<>();
                 for (ValueShape.Field field : struct.fields()) {
                     fields.add(Types.NestedField.optional(

@@ -27,9 +27,9 @@ public final class ValueDecoding {
         String schemaId();
     }
 
-    public record Readable(String schemaId, TypedValue value) implements Outcome {}
+    public record Decodable(String schemaId, TypedValue value) implements Outcome {}
 
-    public record Unreadable(String schemaId, String reason) implements Outcome {}
+    public record Undecodable(String schemaId, String reason) implements Outcome {}
 
     /** Each context of a registry has its own ids. */
     private record Key(String topic, String schemaId) {}
@@ -75,9 +75,9 @@ public final class ValueDecoding {
             return read(reader, named.get(), id);
         }
         // A payload without an id can begin with a zero too, as Avro's does if its first field is null.
-        return subject.isPresent() && decodePlain(value) instanceof Readable plain
+        return subject.isPresent() && decodePlain(value) instanceof Decodable plain
                 ? plain
-                : new Unreadable(id, unusable.get(key));
+                : new Undecodable(id, unusable.get(key));
     }
 
     private Outcome decodePlain(byte[] value) throws IOException {
@@ -149,10 +149,10 @@ public final class ValueDecoding {
 
     private static Outcome read(PayloadReader reader, SchemaEnvelope envelope, String schemaId) {
         try {
-            return new Readable(schemaId, reader.read(envelope));
+            return new Decodable(schemaId, reader.read(envelope));
         } catch (IOException | RuntimeException misfit) {
             // The libraries report bad values with unchecked exceptions of many kinds.
-            return new Unreadable(schemaId, DecodeException.detail(misfit));
+            return new Undecodable(schemaId, DecodeException.detail(misfit));
         }
     }
 }

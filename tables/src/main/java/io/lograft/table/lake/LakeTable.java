@@ -133,7 +133,7 @@ public final class LakeTable {
         update.commit();
     }
 
-    /** @param day since 1970; null for rows without a timestamp */
+    /** The day counts from 1970, and is null for rows without a timestamp. */
     public DayWriter writerOf(Integer day, Instant now) {
         return new DayWriter(table, byDay(), day, now);
     }

@@ -1,9 +1,5 @@
 package io.lograft.table.lake;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.apache.iceberg.exceptions.ValidationException;
-import org.apache.iceberg.exceptions.CommitFailedException;
 import io.lograft.table.commit.TablePosition;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -23,8 +19,12 @@ import org.apache.iceberg.Table;
 import org.apache.iceberg.Transaction;
 import org.apache.iceberg.data.Record;
 import org.apache.iceberg.data.parquet.GenericParquetReaders;
+import org.apache.iceberg.exceptions.CommitFailedException;
+import org.apache.iceberg.exceptions.ValidationException;
 import org.apache.iceberg.io.CloseableIterable;
 import org.apache.iceberg.parquet.Parquet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Rewrites the small files that workers have written. It leaves out files from which another program has deleted rows. */
 final class SmallFileMerge {
