@@ -66,7 +66,8 @@ class LograftContainerTest {
                     "sh", "-c", "LOGRAFT_JAVA_OPTS='-XX:AOTMode=on -XX:+PrintCommandLineFlags' lograft topic list");
             assertThat(command.getStdout()).as(command.getStderr()).contains("command.aot", "orders");
 
-            var table = broker.execInContainer("lograft table run --topic orders --to lake --until-end".split(" ", -1));
+            var table = broker.execInContainer(
+                    "env LOGRAFT_JAVA_OPTS= lograft table run --topic orders --to lake --until-end".split(" ", -1));
             assertThat(table.getStdout()).as(table.getStderr()).containsPattern("orders +1 +0 ");
         }
     }
