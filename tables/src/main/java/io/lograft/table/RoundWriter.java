@@ -1,6 +1,7 @@
 package io.lograft.table;
 
 import io.lograft.record.RecordHeader;
+import io.lograft.table.column.CellBudget;
 import io.lograft.table.column.ColumnMapping;
 import io.lograft.table.column.RecordColumns;
 import io.lograft.table.column.ValueShape;
@@ -100,16 +101,22 @@ final class RoundWriter {
         ValueDecoding.Outcome outcome = decoding.decode(record.value(), record.headers());
         GenericRecord row = switch (outcome) {
             case ValueDecoding.Undecodable bad -> withError(record, bad.reason());
-            case ValueDecoding.Decodable good -> {
-                TypedValue value = good.value();
-                Optional<ColumnMapping> mapping = mappingOf(value.columns());
-                yield mapping.isPresent()
-                        ? mapping.get().rowOf(value.fields())
-                        : withError(record, "its schema would give the table more than " + COLUMNS_MAX + " columns");
-            }
+            case ValueDecoding.Decodable good -> withColumns(record, good.value());
         };
         row.setField(RecordColumns.SCHEMA_ID, outcome.schemaId());
         return row;
+    }
+
+    private GenericRecord withColumns(HeldRound.Entry record, TypedValue value) throws IOException {
+        Optional<ColumnMapping> mapping = mappingOf(value.columns());
+        if (mapping.isEmpty()) {
+            return withError(record, "its schema would give the table more than " + COLUMNS_MAX + " columns");
+        }
+        try {
+            return mapping.get().rowOf(value.fields());
+        } catch (CellBudget.Exceeded tooLarge) {
+            return withError(record, tooLarge.getMessage());
+        }
     }
 
     private GenericRecord withError(HeldRound.Entry record, String reason) {

@@ -7,6 +7,7 @@ import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.OffsetAndMetadata;
 import io.lograft.client.OffsetReset;
+import io.lograft.client.ReadMemory;
 import io.lograft.client.TopicDescription;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Isolation;
@@ -25,6 +26,25 @@ import java.util.regex.Pattern;
 /** Describes one topic, and reads its committed records. Owned by: the table's thread. */
 final class TopicSource implements AutoCloseable {
     private static final Pattern DIVERGENCE = Pattern.compile("partition \\S+-(\\d+): .* diverge at (\\d+)");
+
+    /**
+     * A consumer that is given any memory ends a poll after a few megabytes of decompressed batches. Otherwise only the
+     * number of records would bound it. The prefetch is bounded by the options, so nothing needs to be refused.
+     */
+    private static final ReadMemory SMALL_POLLS = new ReadMemory() {
+        @Override
+        public boolean tryTake(long bytes) {
+            return true;
+        }
+
+        @Override
+        public void release(long bytes) {}
+
+        @Override
+        public long bytesMax() {
+            return Integer.MAX_VALUE;
+        }
+    };
 
     /** The first offset of a partition at which it differs from what was read. */
     record Divergence(int partition, long offset) {
@@ -97,7 +117,7 @@ final class TopicSource implements AutoCloseable {
         }
         close();
         readOrigin = origin;
-        consumer = cluster.consumer(options);
+        consumer = cluster.consumerWithin(SMALL_POLLS, Optional.empty(), options);
         consumer.assign(start.keySet().stream()
                 .map(partition -> new TopicPartition(topic, partition))
                 .toList());

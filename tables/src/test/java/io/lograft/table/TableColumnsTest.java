@@ -59,6 +59,17 @@ class TableColumnsTest {
     }
 
     @Test
+    void aSmallRecordThatWouldFillTheHeapIsAnError() throws Exception {
+        String fields = IntStream.range(0, 500)
+                .mapToObj(number -> "'f" + number + "':{'type':'integer'}")
+                .collect(Collectors.joining(","));
+        rig.schema(JSON, "{'type':'array','items':{'type':'object','properties':{" + fields + "}}}")
+                .payload(("[" + "{},".repeat(100_000) + "{}]").getBytes(UTF_8));
+
+        assertThat(rig.rows()).singleElement().asString().contains("more than 2000000 fields");
+    }
+
+    @Test
     void aValueThatIsNoRecordIsOneColumn() throws Exception {
         rig.schema(AVRO, "'bytes'").payload(new byte[] {1, 2});
         rig.schema(AVRO, "['null','long']").value("7").value("null");

@@ -14,6 +14,7 @@ import org.apache.iceberg.types.Types;
 /** How the values of one shape become rows of one version of a table's schema. */
 public final class ColumnMapping {
     private final List<ColumnChange> changes = new ArrayList<>();
+    private final CellBudget cells = new CellBudget();
     private final UnaryOperator<Object> toRow;
 
     /** Counts the new fields. It also gives them ids, which the table replaces. */
@@ -33,11 +34,12 @@ public final class ColumnMapping {
         return addedCount;
     }
 
-    /** A row in which all other columns are null. */
+    /** A row in which all other columns are null. The table's structs may be wider than the value's, so this can exceed the {@link CellBudget}. */
     public GenericRecord rowOf(Object[] values) {
         if (!changes.isEmpty()) {
             throw new IllegalStateException("the table still needs " + changes);
         }
+        cells.beginRecord();
         return (GenericRecord) toRow.apply(values);
     }
 
@@ -61,6 +63,7 @@ public final class ColumnMapping {
         GenericRecord empty = GenericRecord.create(type);
         return value -> {
             Object[] values = (Object[]) value;
+            cells.take(empty.size());
             GenericRecord row = empty.copy();
             for (Slot slot : slots) {
                 row.set(slot.position(), converted(values[slot.index()], slot.conversion()));

@@ -6,6 +6,7 @@ import io.lograft.broker.schema.format.ParsedSchema;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.broker.schema.format.SharedImports;
 import io.lograft.broker.schema.format.avro.AvroSchema;
+import io.lograft.table.column.CellBudget;
 import io.lograft.table.column.ValueShape;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,6 +28,7 @@ final class AvroReader implements PayloadReader {
 
     private final AvroSchema schema;
     private final StructBudget budget = new StructBudget();
+    private final CellBudget cells = new CellBudget();
 
     /** The types that become JSON text, each parsed at its first use. */
     private final IdentityHashMap<Schema, AvroSchema> printers = new IdentityHashMap<>();
@@ -49,6 +51,7 @@ final class AvroReader implements PayloadReader {
 
     @Override
     public TypedValue read(SchemaEnvelope envelope) throws IOException {
+        cells.beginRecord();
         // Avro's decoder believes the lengths and counts in a payload, so the registry's check comes first.
         schema.check(envelope);
         int size = envelope.payload().remaining();
@@ -82,6 +85,7 @@ final class AvroReader implements PayloadReader {
             fields.add(new ValueShape.Field(field.name(), parts.getLast().shape()));
         }
         return new AvroPart(new ValueShape.Struct(fields), in -> {
+            cells.take(parts.size());
             Object[] values = new Object[parts.size()];
             for (int index = 0; index < values.length; index++) {
                 try {
@@ -127,26 +131,29 @@ final class AvroReader implements PayloadReader {
             if (slot < 0) {
                 return null;
             }
+            cells.take(parts.size());
             Object[] values = new Object[parts.size()];
             values[slot] = parts.get(slot).reading().from(in);
             return values;
         });
     }
 
-    private static AvroPart array(AvroPart element) {
+    private AvroPart array(AvroPart element) {
         return new AvroPart(new ValueShape.ListOf(element.shape()), in -> {
             List<Object> elements = new ArrayList<>();
             for (long left = in.readArrayStart(); left > 0; left = left > 1 ? left - 1 : in.arrayNext()) {
+                cells.take(1);
                 elements.add(element.reading().from(in));
             }
             return elements;
         });
     }
 
-    private static AvroPart map(AvroPart value) {
+    private AvroPart map(AvroPart value) {
         return new AvroPart(new ValueShape.MapOf(ValueShape.STRING, value.shape()), in -> {
             Map<String, Object> entries = new LinkedHashMap<>();
             for (long left = in.readMapStart(); left > 0; left = left > 1 ? left - 1 : in.mapNext()) {
+                cells.take(1);
                 entries.put(in.readString(), value.reading().from(in));
             }
             return entries;

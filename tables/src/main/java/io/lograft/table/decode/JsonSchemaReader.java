@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.lograft.broker.schema.format.DecodeException;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.broker.schema.format.json.JsonSchema;
+import io.lograft.table.column.CellBudget;
 import io.lograft.table.column.ValueShape;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -47,6 +48,7 @@ final class JsonSchemaReader implements PayloadReader {
 
     private final JsonNode document;
     private final StructBudget budget = new StructBudget();
+    private final CellBudget cells = new CellBudget();
     private final Part root;
     private final ValueShape.Struct columns;
 
@@ -58,6 +60,7 @@ final class JsonSchemaReader implements PayloadReader {
 
     @Override
     public TypedValue read(SchemaEnvelope envelope) throws IOException {
+        cells.beginRecord();
         byte[] payload = new byte[envelope.payload().remaining()];
         envelope.payload().slice().get(payload);
         try (JsonParser in = JSON.createParser(payload)) {
@@ -118,6 +121,7 @@ final class JsonSchemaReader implements PayloadReader {
         }
         return new Part(new ValueShape.Struct(fields), in -> {
             at(in, in.isExpectedStartObjectToken(), "an object");
+            cells.take(fields.size());
             Object[] values = new Object[fields.size()];
             StringJoiner others = null;
             for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
@@ -153,22 +157,24 @@ final class JsonSchemaReader implements PayloadReader {
         return "\"" + new String(JsonStringEncoder.getInstance().quoteAsString(name)) + "\":" + text(in);
     }
 
-    private static Part map(Part value) {
+    private Part map(Part value) {
         return new Part(new ValueShape.MapOf(ValueShape.STRING, value.shape()), in -> {
             at(in, in.isExpectedStartObjectToken(), "an object");
             Map<String, Object> entries = new LinkedHashMap<>();
             for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+                cells.take(1);
                 entries.put(name, member(in, name, value));
             }
             return entries;
         });
     }
 
-    private static Part array(Part element) {
+    private Part array(Part element) {
         return new Part(new ValueShape.ListOf(element.shape()), in -> {
             at(in, in.isExpectedStartArrayToken(), "an array");
             List<Object> elements = new ArrayList<>();
             while (in.nextToken() != JsonToken.END_ARRAY) {
+                cells.take(1);
                 elements.add(element.read(in));
             }
             return elements;

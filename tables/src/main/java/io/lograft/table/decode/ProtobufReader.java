@@ -7,6 +7,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.broker.schema.format.protobuf.ProtobufSchema;
+import io.lograft.table.column.CellBudget;
 import io.lograft.table.column.ValueShape;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -32,6 +33,7 @@ final class ProtobufReader implements PayloadReader {
     private record Root(ValueShape.Struct columns, Conversion conversion) {}
 
     private final ProtobufSchema schema;
+    private final CellBudget cells = new CellBudget();
 
     /** Each record says which message of the schema it is. */
     private final Map<Descriptor, Root> roots = new HashMap<>();
@@ -42,6 +44,7 @@ final class ProtobufReader implements PayloadReader {
 
     @Override
     public TypedValue read(SchemaEnvelope envelope) throws IOException {
+        cells.beginRecord();
         Message message = schema.messageOf(envelope);
         Root root = roots.computeIfAbsent(message.getDescriptorForType(), type -> {
             Part part = message(type, new StructBudget());
@@ -93,6 +96,7 @@ final class ProtobufReader implements PayloadReader {
                     field.getName(), parts.getLast().shape(), type.getFullName(), field.getNumber()));
         }
         return new Part(new ValueShape.Struct(fields), message -> {
+            cells.take(parts.size());
             Object[] values = new Object[parts.size()];
             for (int index = 0; index < values.length; index++) {
                 values[index] = parts.get(index).conversion().of(message);
@@ -111,6 +115,7 @@ final class ProtobufReader implements PayloadReader {
             return new Part(new ValueShape.ListOf(one.shape()), message -> {
                 List<Object> elements = new ArrayList<>();
                 for (Object element : (List<?>) ((Message) message).getField(field)) {
+                    cells.take(1);
                     elements.add(one.conversion().of(element));
                 }
                 return elements;
@@ -133,6 +138,7 @@ final class ProtobufReader implements PayloadReader {
             Map<Object, Object> entries = new LinkedHashMap<>();
             for (Object element : (List<?>) ((Message) message).getField(field)) {
                 Message entry = (Message) element;
+                cells.take(1);
                 entries.put(
                         key.conversion().of(entry.getField(keyField)),
                         value.conversion().of(entry.getField(valueField)));

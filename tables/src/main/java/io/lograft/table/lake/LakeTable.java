@@ -83,7 +83,7 @@ public final class LakeTable {
                 .flatMap(snapshot -> Stream.ofNullable(snapshot.summary()))
                 .flatMap(summary -> Stream.ofNullable(summary.get(POSITION)))
                 .findFirst()
-                .or(() -> Optional.ofNullable(table.properties().get(POSITION)))
+                .or(() -> positionInProperties(table))
                 .orElseThrow(() -> new IllegalStateException(
                         "the table exists, but no worker has written it; choose another destination"));
         try {
@@ -91,6 +91,22 @@ public final class LakeTable {
         } catch (RuntimeException unreadable) {
             throw new IllegalStateException("the table's " + POSITION + " cannot be read", unreadable);
         }
+    }
+
+    /** The property has the position of the last commit, which is wrong if the table was rolled back to before that. */
+    private static Optional<String> positionInProperties(Table table) {
+        Snapshot current = table.currentSnapshot();
+        for (Snapshot other : table.snapshots()) {
+            if (current != null
+                    && other.sequenceNumber() > current.sequenceNumber()
+                    && other.summary() != null
+                    && other.summary().containsKey(POSITION)) {
+                throw new IllegalStateException(
+                        "the table was rolled back to a snapshot whose offsets are no longer known;" + " make snapshot "
+                                + other.snapshotId() + " or a later one current");
+            }
+        }
+        return Optional.ofNullable(table.properties().get(POSITION));
     }
 
     public long rowCount() {

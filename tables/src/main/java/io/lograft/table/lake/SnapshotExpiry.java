@@ -45,17 +45,31 @@ final class SnapshotExpiry {
     private static long keptFromMs(Table table, Instant now) {
         long ageMs = PropertyUtil.propertyAsLong(
                 table.properties(), TableProperties.MAX_SNAPSHOT_AGE_MS, USUAL_AGE.toMillis());
-        long byAge = now.toEpochMilli() - ageMs;
         if (ageMs != USUAL_AGE.toMillis()) {
             // The table's owner has chosen an age.
-            return byAge;
+            return now.toEpochMilli() - ageMs;
         }
-        long byCount = StreamSupport.stream(table.snapshots().spliterator(), false)
-                .map(Snapshot::timestampMillis)
+        return keptFromMs(
+                StreamSupport.stream(table.snapshots().spliterator(), false)
+                        .map(Snapshot::timestampMillis)
+                        .toList(),
+                now);
+    }
+
+    /** Where the usual age holds, given the times of all snapshots. */
+    static long keptFromMs(List<Long> timesMs, Instant now) {
+        long byAge = now.minus(USUAL_AGE).toEpochMilli();
+        long byCount = timesMs.stream()
                 .sorted(Comparator.reverseOrder())
                 .skip(SNAPSHOTS_MAX)
                 .findFirst()
                 .orElse(byAge);
-        return Math.clamp(byCount, byAge, now.minus(AGE_MIN).toEpochMilli());
+        // The snapshot that was current then may itself be much older, if the table is seldom written.
+        long queriedSinceMs = now.minus(AGE_MIN).toEpochMilli();
+        long byQueries = timesMs.stream()
+                .filter(timeMs -> timeMs <= queriedSinceMs)
+                .max(Comparator.naturalOrder())
+                .orElse(queriedSinceMs);
+        return Math.min(Math.max(byCount, byAge), byQueries);
     }
 }

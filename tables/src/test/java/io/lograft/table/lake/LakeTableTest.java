@@ -157,6 +157,20 @@ class LakeTableTest {
     }
 
     @Test
+    void aRollbackToASnapshotWithoutAPositionSkipsNoRecords() throws IOException {
+        appendUpTo(lake.load(), 2);
+        Table other = lake.load().iceberg();
+        other.rewriteManifests().clusterBy(file -> 0).commit();
+        other.expireSnapshots().expireOlderThan(Long.MAX_VALUE).commit();
+        long rewritten = other.currentSnapshot().snapshotId();
+        appendUpTo(lake.load(), 4);
+        other.refresh();
+        other.manageSnapshots().rollbackTo(rewritten).commit();
+
+        assertThatThrownBy(() -> lake.load().position()).hasMessageContaining("rolled back");
+    }
+
+    @Test
     void aWriterThatHasThrownLeavesNoFile() throws IOException {
         LakeTable table = lake.load();
         DayWriter writer = table.writerOf(0, NOW);

@@ -60,6 +60,16 @@ class TableUpkeepTest {
     }
 
     @Test
+    void aSnapshotThatHasJustBeenReplacedStaysForRunningQueries() {
+        long lastWeekMs = NOW.minus(Duration.ofDays(7)).toEpochMilli();
+        List<Long> timesMs = List.of(lastWeekMs - 1, lastWeekMs, NOW.toEpochMilli());
+
+        assertThat(SnapshotExpiry.keptFromMs(timesMs, NOW)).isEqualTo(lastWeekMs);
+        assertThat(SnapshotExpiry.keptFromMs(timesMs, NOW.plus(Duration.ofHours(2))))
+                .isGreaterThan(lastWeekMs);
+    }
+
+    @Test
     void aWriterThatSleptThroughTheUpkeepIsStillRefused() throws IOException {
         LakeTable sleeper = lake.load();
         appendUpTo(lake.load(), 4);
