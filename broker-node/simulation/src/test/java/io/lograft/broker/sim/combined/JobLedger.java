@@ -3,7 +3,9 @@ package io.lograft.broker.sim.combined;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.model.PartitionId;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /** What the queue has delivered, and what its workers have settled, in all clusters of a run. */
 final class JobLedger {
@@ -21,6 +23,9 @@ final class JobLedger {
 
         /** By the number of the cluster. */
         final Map<Integer, Turns> turns = new HashMap<>();
+
+        /** Of the letters that were read. Those of expired jobs follow from no attempt. */
+        final Set<Long> letterOffsets = new HashSet<>();
     }
 
     /** What one cluster has done with a job. */
@@ -64,7 +69,15 @@ final class JobLedger {
                 .filter(former -> former != turns)
                 .mapToInt(Turns::lettersMax)
                 .sum();
-        if (++turns.lateCount > formerLetters) {
+        long firstOwnLetter = cluster.image()
+                .gapsOf(cluster.partitions(CombinedTopics.DEAD_LETTERS)
+                        .getFirst()
+                        .id())
+                .floor();
+        long formerRead = job.letterOffsets.stream()
+                .filter(offset -> offset < firstOwnLetter)
+                .count();
+        if (++turns.lateCount > Math.max(formerLetters, formerRead)) {
             run.fail(
                     Invariant.SETTLED_IS_FINAL,
                     run.ledger().write(record.id()) + " is delivered after its acceptance was confirmed");
@@ -77,6 +90,10 @@ final class JobLedger {
 
     void rejected(CombinedCluster cluster, SeenRecord record) {
         turns(cluster, record).rejectionCount++;
+    }
+
+    void letterRead(SeenRecord letter) {
+        job(letter.id()).letterOffsets.add(letter.offset());
     }
 
     void accepted(SeenRecord record) {

@@ -124,8 +124,10 @@ final class QueueWork implements CombinedPart {
     /** The ledger compares each letter with its record. */
     private void readLetters(Incarnation letters, long offset) {
         operator.fetch(letters, offset, -1, reply -> {
-            reply.ifPresent(
-                    fetched -> fetched.records().forEach(letter -> run.tally().count(Tally.Event.DEAD_LETTER_READ)));
+            reply.ifPresent(fetched -> fetched.records().forEach(letter -> {
+                jobs.letterRead(letter);
+                run.tally().count(Tally.Event.DEAD_LETTER_READ);
+            }));
             long next = reply.map(Fetched::nextOffset).orElse(offset);
             cluster.after(next > offset ? 0 : world.between(500, 2_000), () -> readLetters(letters, next));
         });
