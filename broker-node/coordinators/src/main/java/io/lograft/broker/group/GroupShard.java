@@ -387,6 +387,11 @@ public final class GroupShard {
         return views.standings(topics);
     }
 
+    /** The same for a backup. */
+    public Collection<GroupStanding> standingsToSave() {
+        return views.standingsToSave(topics);
+    }
+
     /**
      * The time of one call: monotonic for deadlines, and as the wall clock has it.
      *

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Shows the groups of a shard and their offsets, and changes nothing. Owned by: the shard's loop. */
@@ -59,12 +60,26 @@ final class GroupViews {
     }
 
     Collection<GroupStanding> standings(TopicCatalog topics) {
+        return standings(groupId -> shownOffsets(groupId, topics));
+    }
+
+    /** With the offsets of a deleted topic that has lost nothing, because it may be restored before the next backup. */
+    Collection<GroupStanding> standingsToSave(TopicCatalog topics) {
+        return standings(groupId -> {
+            SortedMap<PartitionId, CommittedOffset> saved = offsets.of(groupId);
+            saved.keySet()
+                    .removeIf(partition -> topics.restorableEnd(partition).orElse(Long.MAX_VALUE) < Long.MAX_VALUE);
+            return saved;
+        });
+    }
+
+    private Collection<GroupStanding> standings(Function<String, SortedMap<PartitionId, CommittedOffset>> offsetsOf) {
         return list().stream()
                 .filter(group -> group.kind() != GroupKind.SHARE)
                 .map(group -> new GroupStanding(
                         group.groupId(),
                         group.members().size(),
-                        CommittedOffset.positions(shownOffsets(group.groupId(), topics)),
+                        CommittedOffset.positions(offsetsOf.apply(group.groupId())),
                         outputs.of(group.groupId())))
                 .toList();
     }

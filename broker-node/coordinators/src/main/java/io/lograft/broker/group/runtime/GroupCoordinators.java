@@ -124,7 +124,7 @@ public final class GroupCoordinators implements PartitionRegistry.Watcher {
 
     /** For backups: the consumer groups of each shard that is active here. */
     public CompletableFuture<List<CoordinatorRuntime.Snapshot<GroupStanding>>> snapshots() {
-        return runtime.snapshots(GroupCore::standings);
+        return runtime.snapshots(GroupCore::standingsToSave);
     }
 
     /** For metrics: the groups of a shard that is loading or busy are left out. */

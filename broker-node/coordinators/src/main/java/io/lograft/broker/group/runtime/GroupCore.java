@@ -133,6 +133,10 @@ public final class GroupCore implements ShardCore<GroupRequest, GroupReply> {
         return shard.standings();
     }
 
+    Collection<GroupStanding> standingsToSave() {
+        return shard.standingsToSave();
+    }
+
     private void decide(ShardTurn<GroupReply> turn, BiConsumer<GroupShard.Clocks, List<GroupEffect>> call) {
         List<GroupEffect> effects = new ArrayList<>();
         call.accept(new GroupShard.Clocks(turn.nowMs(), turn.wallMs(), turn.isWallSound()), effects);

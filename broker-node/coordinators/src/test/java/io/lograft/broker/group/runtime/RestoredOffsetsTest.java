@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * What a coordinator does with the offsets of a topic that is deleted and restored, with 20 of its records uploaded. The
- * metadata version is the last one that seals no topic.
+ * metadata version is the last one that seals no topic, unless a test raises it.
  */
 final class RestoredOffsetsTest {
     private static final TopicId ORDERS = new TopicId(1, 1);
@@ -138,6 +138,23 @@ final class RestoredOffsetsTest {
 
     private long offset() {
         return standing().offsets().get(FIRST).offset();
+    }
+
+    @Test
+    void aBackupHasTheHiddenOffsetsOfASealedTopic() throws IOException {
+        submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
+        ask(commit(15));
+        submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
+        failOver();
+
+        assertThat(standing().offsets()).isEmpty();
+        assertThat(shard.standingsToSave()
+                        .iterator()
+                        .next()
+                        .offsets()
+                        .get(FIRST)
+                        .offset())
+                .isEqualTo(15);
     }
 
     @Test
