@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  * The newest readable backups of one cluster.
  *
  * @param groups empty if there is a restore point, as are the queues
+ * @param schemasClusterId the cluster that has saved the schemas. It is an ancestor if this one has saved none yet
  * @param notes sentences about backups that could not be read
  */
 record ClusterBackup(
@@ -33,9 +34,13 @@ record ClusterBackup(
         SavedProgress groups,
         SavedProgress queues,
         Optional<SchemasBackup> schemas,
+        String schemasClusterId,
         List<String> notes) {
     /** A client may commit any number, and a gap takes a segment for every 2^31 offsets. */
     private static final long BELIEVED_OFFSET_MAX = 1L << 38;
+
+    /** A backup of the cluster with this id. */
+    private record Owned<T>(String clusterId, NewestBackup<T> backup) {}
 
     /** The metadata's backups, the oldest first. */
     static CompletableFuture<List<BackupKeys.Version>> versions(BucketReader bucket, String clusterId) {
@@ -50,48 +55,55 @@ record ClusterBackup(
     static CompletableFuture<ClusterBackup> read(BucketReader bucket, String clusterId) {
         return metadataOf(bucket, clusterId).thenCompose(newest -> {
             MetadataBackup metadata = checked(newest, clusterId);
-            return ownOrInheritedPoint(bucket, metadata.image()).thenCompose(point -> {
-                var schemas = schemasOf(bucket, clusterId);
-                Function<BackupKeys, CompletableFuture<SavedProgress>> legacy =
-                        kind -> point.content().isPresent()
-                                ? CompletableFuture.completedFuture(SavedProgress.NONE)
-                                : SavedProgress.read(bucket.store(), clusterId, kind);
-                var groups = legacy.apply(BackupKeys.GROUPS);
-                var queues = legacy.apply(BackupKeys.QUEUES);
-                return CompletableFuture.allOf(schemas, groups, queues)
-                        .thenApply(all -> new ClusterBackup(
-                                metadata,
-                                point,
-                                groups.join(),
-                                queues.join(),
-                                schemas.join().content(),
-                                Stream.of(
-                                                newest.notes(),
-                                                point.notes(),
-                                                groups.join().notes(),
-                                                queues.join().notes(),
-                                                schemas.join().notes())
-                                        .flatMap(List::stream)
-                                        .toList()));
-            });
+            return ownOrInherited(bucket, metadata.image(), image -> pointOf(bucket, image))
+                    .thenApply(Owned::backup)
+                    .thenCompose(point -> {
+                        var schemas =
+                                ownOrInherited(bucket, metadata.image(), image -> schemasOf(bucket, image.clusterId()));
+                        Function<BackupKeys, CompletableFuture<SavedProgress>> legacy =
+                                kind -> point.content().isPresent()
+                                        ? CompletableFuture.completedFuture(SavedProgress.NONE)
+                                        : SavedProgress.read(bucket.store(), clusterId, kind);
+                        var groups = legacy.apply(BackupKeys.GROUPS);
+                        var queues = legacy.apply(BackupKeys.QUEUES);
+                        return CompletableFuture.allOf(schemas, groups, queues)
+                                .thenApply(all -> new ClusterBackup(
+                                        metadata,
+                                        point,
+                                        groups.join(),
+                                        queues.join(),
+                                        schemas.join().backup().content(),
+                                        schemas.join().clusterId(),
+                                        Stream.of(
+                                                        newest.notes(),
+                                                        point.notes(),
+                                                        groups.join().notes(),
+                                                        queues.join().notes(),
+                                                        schemas.join().backup().notes())
+                                                .flatMap(List::stream)
+                                                .toList()));
+                    });
         });
     }
 
-    /** Until a restored cluster has saved offsets of its own, the point that it has come from still holds. */
-    private static CompletableFuture<NewestBackup<RestorePoint>> ownOrInheritedPoint(
-            BucketReader bucket, ClusterImage image) {
-        return pointOf(bucket, image).thenCompose(own -> {
+    /** Until a restored cluster has saved offsets or schemas of its own, those that it has come from still hold. */
+    private static <T> CompletableFuture<Owned<T>> ownOrInherited(
+            BucketReader bucket,
+            ClusterImage image,
+            Function<ClusterImage, CompletableFuture<NewestBackup<T>>> newest) {
+        return newest.apply(image).thenCompose(found -> {
+            CompletableFuture<Owned<T>> own = CompletableFuture.completedFuture(new Owned<>(image.clusterId(), found));
             Optional<String> source = image.remote().origin().map(OriginRecord::source);
             if (source.isEmpty()
-                    || own.content().isPresent()
-                    || !own.notes().isEmpty()
+                    || found.content().isPresent()
+                    || !found.notes().isEmpty()
                     || !RestorePoints.areTakenIn(image)) {
-                return CompletableFuture.completedFuture(own);
+                return own;
             }
             return metadataOf(bucket, source.get())
                     .thenCompose(former -> former.content()
-                            .map(saved -> ownOrInheritedPoint(bucket, saved.image()))
-                            .orElseGet(() -> CompletableFuture.completedFuture(own)));
+                            .map(saved -> ownOrInherited(bucket, saved.image(), newest))
+                            .orElse(own));
         });
     }
 

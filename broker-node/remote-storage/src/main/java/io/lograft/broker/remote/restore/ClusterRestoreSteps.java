@@ -111,7 +111,8 @@ final class ClusterRestoreSteps {
             phase = switch (phase) {
                 case NUMBER -> {
                     if (OffsetJumps.arePossibleIn(image)) {
-                        due.add(new Step.ClaimNumber(backup.image().clusterId()));
+                        // Inherited schemas know of no jump since their cluster, so the count begins there.
+                        due.add(new Step.ClaimNumber(backup.schemasClusterId()));
                     }
                     yield Phase.BEGIN;
                 }

@@ -323,7 +323,7 @@ final class LostClusterTest {
     }
 
     @Test
-    void aRestoredClusterHasItsSourcesPointUntilItHasSavedItsOwn() {
+    void aRestoredClusterHasItsSourcesPointAndSchemasUntilItHasSavedItsOwn() {
         run(from(URL));
         new MetadataSeries(RestoreRig.backupContext(second)).start();
         second.pass(3_000);
@@ -334,6 +334,8 @@ final class LostClusterTest {
         assertThat(backup.point().content().orElseThrow().queues())
                 .extracting(SavedOffset::offset)
                 .containsExactly(80L);
+        assertThat(backup.schemas()).contains(SCHEMAS);
+        assertThat(backup.schemasClusterId()).isEqualTo("cluster");
     }
 
     @Test
