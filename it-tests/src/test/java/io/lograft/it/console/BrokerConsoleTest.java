@@ -2,6 +2,7 @@ package io.lograft.it.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.it.fixtures.BrowserScripts;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Operator;
 import io.lograft.it.fixtures.Shell;
@@ -25,9 +26,7 @@ class BrokerConsoleTest {
 
     @Test
     void brokersAreShownAndChangedInChromium() throws Exception {
-        Shell node = Shell.asBuilt().in(Shell.ROOT.resolve("it-tests/src/test/console"));
-        node.run(Operator.WAIT, "npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund")
-                .orFail();
+        Shell node = BrowserScripts.shell();
         Path files = directory.resolve("security");
         Operator admin = new Operator(brokers, files.toString());
         brokers.startSome(List.of(), directory, "security.dir=" + files);

@@ -11,6 +11,7 @@ import io.lograft.client.ProducerOptions;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.TransactionalProducer;
 import io.lograft.client.reassign.ReassignmentOptions;
+import io.lograft.it.fixtures.BrowserScripts;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.FloodingClients;
 import io.lograft.it.fixtures.Operator;
@@ -53,9 +54,7 @@ class ConsoleTest {
 
     @Test
     void eachPageWorksInChromium() throws Exception {
-        Shell node = Shell.asBuilt().in(Shell.ROOT.resolve("it-tests/src/test/console"));
-        node.run(Operator.WAIT, "npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund")
-                .orFail();
+        Shell node = BrowserScripts.shell();
         String registryPort = Integer.toString(FreePorts.one());
         brokers.configure(1, "schema.registry.url=http://127.0.0.1:" + registryPort);
         brokers.configure(2, "console.enable=false");

@@ -8,6 +8,7 @@ import io.lograft.client.LograftOptions;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.queue.QueueConsumer;
+import io.lograft.it.fixtures.BrowserScripts;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.Operator;
@@ -34,9 +35,7 @@ class QueueConsoleTest {
 
     @Test
     void queuesAreShownAndChangedInChromium() throws Exception {
-        Shell node = Shell.asBuilt().in(Shell.ROOT.resolve("it-tests/src/test/console"));
-        node.run(Operator.WAIT, "npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund")
-                .orFail();
+        Shell node = BrowserScripts.shell();
         brokers.start(directory, "offsets.topic.num.partitions=1", "share.coordinator.state.topic.num.partitions=1");
         Path files = directory.resolve("security");
         Operator admin = new Operator(brokers, files.toString());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.client.Lograft;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
+import io.lograft.it.fixtures.BrowserScripts;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Operator;
 import io.lograft.it.fixtures.Shell;
@@ -31,9 +32,7 @@ class StorageConsoleTest {
 
     @Test
     void remoteStorageIsShownAndCheckedInChromium() throws Exception {
-        Shell node = Shell.asBuilt().in(Shell.ROOT.resolve("it-tests/src/test/console"));
-        node.run(Operator.WAIT, "npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund")
-                .orFail();
+        Shell node = BrowserScripts.shell();
         Path bucket = Files.createDirectory(directory.resolve("bucket"));
         brokers.start(
                 directory,

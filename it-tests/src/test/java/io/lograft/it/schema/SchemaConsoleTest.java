@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.client.Lograft;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.SchemaAdmin;
+import io.lograft.it.fixtures.BrowserScripts;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Operator;
 import io.lograft.it.fixtures.Shell;
@@ -33,9 +34,7 @@ class SchemaConsoleTest {
 
     @Test
     void subjectsAndTheirChangesAreShownInChromium() throws Exception {
-        Shell node = Shell.asBuilt().in(Shell.ROOT.resolve("it-tests/src/test/console"));
-        node.run(Operator.WAIT, "npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund")
-                .orFail();
+        Shell node = BrowserScripts.shell();
         brokers.start(directory);
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
             SchemaAdmin schemas = cluster.admin().schemas();
