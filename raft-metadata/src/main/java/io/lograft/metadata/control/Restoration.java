@@ -60,13 +60,15 @@ public final class Restoration {
     /**
      * The time from which a restore of this backup derives its numbers. That is the clock's, unless the backup's time or
      * numbers show that the clock is not safely ahead, as after an earlier restore by a clock that was fast.
+     *
+     * @param uploadedEpoch the highest leader epoch in remote storage, which may be of a topic that the backup lacks
      */
-    public static long numberingMs(ClusterImage old, long savedMs, long wallMs) {
+    public static long numberingMs(ClusterImage old, int uploadedEpoch, long savedMs, long wallMs) {
         long reached = LongStream.concat(
                         old.hostedTopics().stream().mapToLong(RestoreRules::nextEpoch),
                         old.remote().deletedTopics().values().stream()
                                 .mapToLong(MetadataRecord.DeletedTopicRecord::nextEpoch))
-                .reduce(old.nextProducerId() / NUMBERS_PER_SECOND, Math::max);
+                .reduce(Math.max(uploadedEpoch, old.nextProducerId() / NUMBERS_PER_SECOND), Math::max);
         return Math.max(wallMs, savedMs) + 1_000 * Math.max(0, reached + LEAD_SECONDS - epochAt(savedMs));
     }
 

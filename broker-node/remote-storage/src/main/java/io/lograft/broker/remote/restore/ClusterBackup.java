@@ -138,6 +138,14 @@ record ClusterBackup(
         return metadata.image();
     }
 
+    /**
+     * The newest cluster whose restore all parts know of. The schemas may be an ancestor's, and the metadata may have been
+     * saved before their own cluster's restore began.
+     */
+    Optional<String> lastKnownRestore() {
+        return image().remote().origin().map(origin -> schemasClusterId);
+    }
+
     /** When the newest offsets were saved; 0 if there are none. */
     long offsetsMs() {
         return Math.max(point.timeMs(), Math.max(groups.timeMs(), queues.timeMs()));

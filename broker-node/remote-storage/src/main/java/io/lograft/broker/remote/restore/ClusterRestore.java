@@ -16,6 +16,7 @@ import io.lograft.metadata.control.RestoreRules;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Backoff;
 import io.lograft.model.BrokerId;
+import io.lograft.model.EpochStart;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.RestoreClusterRequest;
 import io.lograft.proto.v1.RestoreClusterResponse;
@@ -216,8 +217,16 @@ public final class ClusterRestore {
             RestoreClusterRequest request, ClusterBackup backup, Access access) {
         LogFinder finder = finderIn(backup);
         return finder.all().thenCompose(found -> {
+            int uploadedEpoch = found.stream()
+                    .flatMap(one -> one.log().stream())
+                    .flatMap(log -> log.pointer().extent().epochs().stream())
+                    .mapToInt(EpochStart::epoch)
+                    .reduce(0, Math::max);
             long numberingMs = Restoration.numberingMs(
-                    backup.image(), backup.metadata().timeMs(), context.clock().wallMs());
+                    backup.image(),
+                    uploadedEpoch,
+                    backup.metadata().timeMs(),
+                    context.clock().wallMs());
             RestorePlan plan = new RestorePlan(
                     backup.image(),
                     found,
@@ -257,9 +266,9 @@ public final class ClusterRestore {
             CompletableFuture<Void> done = switch (step) {
                 case Step.Decide(MetadataCommand command) ->
                     context.accepted(context.quorum().apply(command));
-                case Step.ClaimNumber(String source) ->
+                case Step.ClaimNumber(Optional<String> since) ->
                     new RestoreNumbers(context.bucket())
-                            .claim(image().clusterId(), source)
+                            .claim(image().clusterId(), since)
                             .thenAccept(steps::claimed);
                 case Step.RestoreSchemas(SchemasBackup saved, int jumpCount) -> schemas.put(saved, jumpCount);
                 case Step.GrantAccess(List<AccessEntry> entries) -> context.accepted(access.put(entries));

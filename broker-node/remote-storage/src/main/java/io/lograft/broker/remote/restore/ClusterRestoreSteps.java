@@ -19,6 +19,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -44,7 +45,7 @@ final class ClusterRestoreSteps {
         record Decide(MetadataCommand command) implements Step {}
 
         /** Answered with {@link ClusterRestoreSteps#claimed}. */
-        record ClaimNumber(String source) implements Step {}
+        record ClaimNumber(Optional<String> since) implements Step {}
 
         record RestoreSchemas(SchemasBackup schemas, int jumpCount) implements Step {}
 
@@ -111,8 +112,7 @@ final class ClusterRestoreSteps {
             phase = switch (phase) {
                 case NUMBER -> {
                     if (OffsetJumps.arePossibleIn(image)) {
-                        // Inherited schemas know of no jump since their cluster, so the count begins there.
-                        due.add(new Step.ClaimNumber(backup.schemasClusterId()));
+                        due.add(new Step.ClaimNumber(backup.lastKnownRestore()));
                     }
                     yield Phase.BEGIN;
                 }

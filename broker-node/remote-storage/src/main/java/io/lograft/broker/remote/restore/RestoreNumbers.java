@@ -2,6 +2,7 @@ package io.lograft.broker.remote.restore;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
@@ -16,11 +17,17 @@ record RestoreNumbers(BucketReader bucket) {
         return clusterId + "/restored/";
     }
 
-    /** Numbers the restore of this cluster, unless an earlier attempt has. Answers with the count of its jumps. */
-    CompletableFuture<Integer> claim(String clusterId, String sourceId) {
+    /**
+     * Numbers the restore of this cluster, unless an earlier attempt has. Answers with the count of its jumps.
+     *
+     * @param since the newest cluster whose jump the backup has; empty if it has none
+     */
+    CompletableFuture<Integer> claim(String clusterId, Optional<String> since) {
         return numberOf(clusterId)
                 .thenCompose(own -> own > 0 ? CompletableFuture.completedFuture(own) : takeNext(clusterId))
-                .thenCompose(own -> numberOf(sourceId).thenApply(source -> Math.max(1, own - source)));
+                .thenCompose(own -> since.map(this::numberOf)
+                        .orElse(CompletableFuture.completedFuture(0))
+                        .thenApply(source -> Math.max(1, own - source)));
     }
 
     private CompletableFuture<Integer> takeNext(String clusterId) {

@@ -335,7 +335,7 @@ final class LostClusterTest {
                 .extracting(SavedOffset::offset)
                 .containsExactly(80L);
         assertThat(backup.schemas()).contains(SCHEMAS);
-        assertThat(backup.schemasClusterId()).isEqualTo("cluster");
+        assertThat(backup.lastKnownRestore()).contains("cluster");
     }
 
     @Test
