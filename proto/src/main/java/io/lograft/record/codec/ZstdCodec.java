@@ -1,8 +1,13 @@
 package io.lograft.record.codec;
 
 import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdException;
+import com.github.luben.zstd.ZstdIOException;
+import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import com.github.luben.zstd.util.Native;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
@@ -13,15 +18,12 @@ import java.util.Optional;
  * frame takes no more than it expands to.
  */
 public final class ZstdCodec implements Codec {
-    private static final int IDLE_DECODERS_MAX = 16;
+    private static final int WINDOW_BYTES_MAX = 1 << 27;
     private static final int LEVEL_DEFAULT = 3;
 
     // Asking the library would load and link it in programs that only name the codec.
     private static final int LEVEL_MIN = -(1 << 17);
     private static final int LEVEL_MAX = 22;
-
-    private static final ZstdDecoders DECODERS =
-            new ZstdDecoders(Math.min(IDLE_DECODERS_MAX, Runtime.getRuntime().availableProcessors()));
 
     private static final class Library {
         // Loading alone: the first call of a function links all of them, which would add a tenth to a broker's start.
@@ -62,6 +64,27 @@ public final class ZstdCodec implements Codec {
 
     @Override
     public InputStream reader(byte[] bytes, int position, int size) throws IOException {
-        return DECODERS.reader(bytes, position, size);
+        return new Input(new ZstdInputStreamNoFinalizer(new ByteArrayInputStream(bytes, position, size)));
+    }
+
+    /** Tells a frame that asks for too much memory from a damaged one. */
+    private static final class Input extends FilterInputStream {
+        private Input(InputStream in) {
+            super(in);
+        }
+
+        @Override
+        public int read(byte[] target, int offset, int count) throws IOException {
+            try {
+                return super.read(target, offset, count);
+            } catch (ZstdIOException e) {
+                if (e.getErrorCode() == Zstd.errFrameParameterWindowTooLarge()) {
+                    throw new TooLargeException("has a zstd window of more than " + WINDOW_BYTES_MAX + " bytes");
+                }
+                throw e;
+            } catch (ZstdException e) {
+                throw new IOException(e.getMessage(), e);
+            }
+        }
     }
 }
