@@ -81,6 +81,11 @@ public final class ConnectionTable<C> {
         return PAUSE_MS;
     }
 
+    /** True while carried connections use up the descriptors. Those cannot give way before they have reached the gRPC port. */
+    public boolean isCrowdedByCarried() {
+        return !carried.isEmpty() && limits.descriptors() - settledDescriptors() < 2L * limits.reserve();
+    }
+
     /** A connection to a port that brokers use too. Returns the connections that make room for it. */
     public List<Closing<C>> arrive(C connection, String address) {
         List<Closing<C>> closings = new ArrayList<>();

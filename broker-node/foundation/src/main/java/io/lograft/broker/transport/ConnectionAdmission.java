@@ -15,6 +15,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -24,6 +25,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -33,6 +36,14 @@ import java.util.function.Function;
 public final class ConnectionAdmission {
     /** A client that has to sign in may take this long. */
     public static final Duration SIGN_IN_TIME = Duration.ofSeconds(30);
+
+    /** With more descriptors on their way into or out of the table, the ports take a breath after each connection. */
+    private static final int IN_TRANSIT_MAX = 16;
+
+    private static final long BREATH_MS = 2;
+
+    /** Connections that wait for their loop, to be admitted or to be closed. With many loops, a port can outrun them. */
+    private final AtomicInteger inTransit = new AtomicInteger();
 
     private final ConnectionConfig config;
     private final ConnectionLimits limits;
@@ -207,20 +218,23 @@ public final class ConnectionAdmission {
 
     private void close(Closing<ConnectionPermit> closing) {
         budgets.refusals().refuse(closing.limit(), closing.why());
-        Closings.now(closing.connection().channel());
+        Channel connection = closing.connection().channel();
+        inTransit.incrementAndGet();
+        connection.closeFuture().addListener(closed -> inTransit.decrementAndGet());
+        Closings.now(connection);
     }
 
     /** For the pipeline of a listening socket: leaves connections in the kernel's queue while they come too fast. */
     public ChannelHandler pacing() {
-        return pacing(pace);
+        return pacing(pace, () -> decide(ConnectionTable::isCrowdedByCarried));
     }
 
     /** The same without the configured rate, which must not hold up brokers. */
     ChannelHandler grpcPacing() {
-        return pacing(new AcceptPace(ConnectionConfig.UNLIMITED));
+        return pacing(new AcceptPace(ConnectionConfig.UNLIMITED), () -> false);
     }
 
-    private ChannelHandler pacing(AcceptPace rate) {
+    private ChannelHandler pacing(AcceptPace rate, BooleanSupplier isCrowded) {
         return new ChannelInboundHandlerAdapter() {
             @Override
             public void channelRead(ChannelHandlerContext port, Object accepted) {
@@ -228,11 +242,23 @@ public final class ConnectionAdmission {
                         TimeUnit.NANOSECONDS.toMillis(port.executor().ticker().nanoTime()));
                 // Connections that were accepted together may still come after a pause has begun.
                 if (port.channel().config().isAutoRead()) {
-                    pause(port, pauseMs);
+                    boolean isAhead = inTransit.get() > IN_TRANSIT_MAX || isCrowded.getAsBoolean();
+                    pause(port, isAhead ? Math.max(pauseMs, BREATH_MS) : pauseMs);
                 }
                 port.fireChannelRead(accepted);
+                if (accepted instanceof Channel connection && connection.isOpen()) {
+                    countUntilRegistered(connection.eventLoop());
+                }
             }
         };
+    }
+
+    /** The loop runs this task after the one that registers the connection. */
+    private void countUntilRegistered(EventLoop loop) {
+        if (!loop.isShuttingDown()) {
+            inTransit.incrementAndGet();
+            loop.execute(inTransit::decrementAndGet);
+        }
     }
 
     private void pause(ChannelHandlerContext port, long forRateMs) {
