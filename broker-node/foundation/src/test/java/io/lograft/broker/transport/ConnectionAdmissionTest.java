@@ -118,14 +118,18 @@ final class ConnectionAdmissionTest {
     void oneCallTooManyIsRefusedAndTheConnectionGoesOn() throws Exception {
         start(NEVER);
         StreamObserver<PublishRequest> first = publish(new Client<>());
-        publish(new Client<>());
-        publish(new Client<>());
+        // Calls that begin while the channel connects may overtake each other.
+        ServerCallStreamObserver<?> firstAtServer = begun.take();
+        for (int i = 0; i < 2; i++) {
+            publish(new Client<>());
+            begun.take();
+        }
         Client<PublishRequest, PublishResponse> fourth = new Client<>();
         publish(fourth).onNext(record(100));
         assertEnded(
                 fourth, ErrorCode.BUSY, "address 127.0.0.1 has too many calls open at this broker (limit open-calls)");
 
-        begun.take().request(1);
+        firstAtServer.request(1);
         first.onNext(record(7));
         assertThat(events.take()).isEqualTo("record of 7");
     }
