@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("simulation")
 @Tag("slow")
 class CombinedMistakeTest {
-    private static final int SEEDS_MAX = 100;
+    private static final int SEEDS_MAX = 300;
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
