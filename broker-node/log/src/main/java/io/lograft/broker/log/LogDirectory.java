@@ -430,12 +430,27 @@ public final class LogDirectory implements AutoCloseable {
         forgetCheckpoints(from);
     }
 
-    /** Makes a complete copy the log of a free name. Its checkpoints are given up, as its former name may be in use. */
-    public void adopt(String copy, TopicPartition name) throws IOException {
-        forgetCheckpoints(name);
-        checkpoint(Map.of());
-        store.rename(copy, name.toString());
-        store.syncDirectory("");
+    /** Writes the checkpoint of a move's complete copy, durably. It goes by the topic's id, because a name may pass to another topic. */
+    public void checkpointCopy(PartitionId id, Checkpoint checkpoint) throws IOException {
+        checkpoint(Map.of(keyOfCopy(id), checkpoint));
+    }
+
+    /** Gives a free name the checkpoint of a copy, durably, before the copy gets that name. */
+    public void adoptCheckpointOfCopy(PartitionId id, TopicPartition name) throws IOException {
+        // Versions before 0.5.0 have recorded it under the name.
+        if (logStarts.has(keyOfCopy(id))) {
+            List.of(recoveryPoints, highWatermarks, logStarts).forEach(table -> table.copy(keyOfCopy(id), name));
+            checkpoint(Map.of());
+        }
+    }
+
+    /** The copy has become a log, or is deleted. */
+    public void forgetCopy(PartitionId id) {
+        forgetCheckpoints(keyOfCopy(id));
+    }
+
+    private static TopicPartition keyOfCopy(PartitionId id) {
+        return new TopicPartition(id.topic() + "~future", id.partition());
     }
 
     /** As {@link #deletePartition}, but the files are left to {@link DamagedLogs}. */

@@ -77,6 +77,10 @@ final class OffsetTable {
         }
     }
 
+    boolean has(TopicPartition name) {
+        return offsets.containsKey(name);
+    }
+
     /** True if the table or its file has something under this name, or may have. */
     boolean mayHave(TopicPartition name) {
         return offsets.containsKey(name) || removed.contains(name);

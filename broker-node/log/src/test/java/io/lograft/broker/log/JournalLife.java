@@ -274,7 +274,7 @@ final class JournalLife {
 
     private static void copy(Account account, FileStore from, FileStore to) throws IOException {
         new ReplicaCopy(new ReplicaCopy.Route(account.name, LogHarness.ID, from, to), bytes -> true).finish(false);
-        new FutureReplicas(to).promote(account.name, LogHarness.ID);
+        new FutureReplicas(to).promote(account.name, LogHarness.ID, account.name);
     }
 
     private void startOver(Account account, long offset) throws IOException {

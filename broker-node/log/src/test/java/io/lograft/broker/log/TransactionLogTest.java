@@ -303,7 +303,7 @@ final class TransactionLogTest {
         append(Transactions.batch(B, 1, 0, "k", "open"));
         harness.closeCleanly(7);
         copy.finish(false);
-        new FutureReplicas(target).promote(LogHarness.NAME, LogHarness.ID);
+        new FutureReplicas(target).promote(LogHarness.NAME, LogHarness.ID, LogHarness.NAME);
 
         harness = new LogHarness(target, CONFIG);
         harness.open(nowMs);

@@ -210,14 +210,13 @@ public final class ReplicaHost {
         requireOpen();
         TopicPartition name = spec.name();
         TopicId topic = spec.id().topic();
-        TopicPartition copyName = copyNames.get(spec.id());
-        if (copies.has(name, topic)) {
+        TopicPartition copyName = copies.has(name, topic) ? name : copyNames.getOrDefault(spec.id(), name);
+        if (copies.has(copyName, topic)) {
             // The metadata name this copy; a log beside it is older.
             deleteNow(name, topic);
-            copies.promote(name, topic);
-        } else if (copyName != null && copies.has(copyName, topic)) {
-            deleteNow(name, topic);
-            directory.adopt(FutureReplicas.directoryName(copyName, topic), name);
+            directory.adoptCheckpointOfCopy(spec.id(), name);
+            copies.promote(copyName, topic, name);
+            directory.forgetCopy(spec.id());
         }
         copyNames.remove(spec.id());
         if (recovered.containsKey(name) && recovered.get(name).topicId().equals(topic)) {
@@ -385,7 +384,7 @@ public final class ReplicaHost {
     CompletableFuture<Void> recordCopy(PartitionId id, TopicPartition name, LogDirectory.Checkpoint point) {
         return write(() -> {
             copyNames.put(id, name);
-            directory.checkpoint(Map.of(name, point));
+            directory.checkpointCopy(id, point);
         });
     }
 
@@ -413,6 +412,7 @@ public final class ReplicaHost {
         try {
             copies.giveAway(copyNames.getOrDefault(id, name), id.topic());
             copyNames.remove(id);
+            directory.forgetCopy(id);
             purger.begin();
         } catch (IOException failed) {
             ports.failures().report(id, name, failed);

@@ -729,6 +729,23 @@ final class HostedReplicasTest {
         assertRuns(sealed(OLD), 2);
     }
 
+    @Test
+    void aCopyKeepsItsLogStartAlthoughAnotherTopicHasTakenItsName() throws IOException {
+        ReplicaHost host = broker.hosts.find(broker.first.id).orElseThrow().replicas();
+        host.recordCopy(OLD.id(), OLD.name(), new LogDirectory.Checkpoint(new LogDirectory.RecoveryPoint(2, 0), 2, 1));
+        broker.stop();
+        files.rename("orders-0", "orders-0." + OLD.id().topic() + "-future");
+        broker.start();
+        admit(OLD, NEW);
+        broker.configure(NEW);
+        broker.configure(sealed(OLD));
+
+        PartitionLog adopted =
+                broker.registry.findHosted(OLD.id()).orElseThrow().log();
+        assertThat(adopted.logStartOffset()).isEqualTo(1);
+        assertThat(broker.running(NEW).log().logStartOffset()).isZero();
+    }
+
     // ---- the stop
 
     @Test

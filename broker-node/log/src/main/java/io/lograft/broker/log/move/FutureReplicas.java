@@ -98,9 +98,9 @@ public final class FutureReplicas {
         store.syncDirectory("");
     }
 
-    /** Makes a complete copy the replica, durably; there must be none of that name. */
-    public void promote(TopicPartition name, TopicId topic) throws IOException {
-        store.rename(directoryName(name, topic), name.toString());
+    /** Makes a complete copy the replica, durably. Its topic may have been renamed since. There must be no log of the present name. */
+    public void promote(TopicPartition name, TopicId topic, TopicPartition presentName) throws IOException {
+        store.rename(directoryName(name, topic), presentName.toString());
         store.syncDirectory("");
     }
 

@@ -73,7 +73,7 @@ final class ReplicaCopyTest {
 
     private String promoted(String path) throws IOException {
         if (!to.exists(NAME.toString())) {
-            futures.promote(NAME, TOPIC);
+            futures.promote(NAME, TOPIC, NAME);
         }
         return new String(WholeFile.read(to, path), StandardCharsets.UTF_8);
     }
@@ -136,7 +136,7 @@ final class ReplicaCopyTest {
         futures.giveAway(futures.list().get(new PartitionId(TOPIC, 9_999)), TOPIC);
         assertThat(futures.list()).isEmpty();
         new ReplicaCopy(route, bytes -> true).finish(false);
-        futures.promote(longest, TOPIC);
+        futures.promote(longest, TOPIC, longest);
         new DeletedTrees(to).delete(() -> false);
         assertThat(to.list("")).containsExactly(longest.toString());
     }
@@ -159,7 +159,7 @@ final class ReplicaCopyTest {
             }
             if (!found.isEmpty()) {
                 whole++;
-                after.promote(NAME, TOPIC);
+                after.promote(NAME, TOPIC, NAME);
                 for (String path : List.of(FIRST, SECOND, INDEX)) {
                     assertThat(WholeFile.read(disk, path)).isEqualTo(WholeFile.read(from, path));
                 }
