@@ -8,6 +8,7 @@ import io.lograft.broker.remote.backup.Backups;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.broker.remote.legacy.RemainingEnds;
+import io.lograft.broker.remote.point.PointDraft.PendingTransaction;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.QueueSettingTable;
@@ -15,6 +16,7 @@ import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,7 +45,9 @@ public record CoordinatedOffsets(
         ClusterImage now = image.get();
         List<SavedOffset> offsets = new ArrayList<>();
         Map<String, Set<TopicId>> outputs = new HashMap<>();
+        Set<PendingTransaction> pending = new HashSet<>();
         for (GroupStanding group : shard.entries()) {
+            group.pending().forEach(one -> pending.add(new PendingTransaction(one.producerId(), one.number())));
             group.offsets()
                     .forEach((partition, committed) -> offsets.add(new SavedOffset(
                             group.groupId(), partition, offsetOf(partition, committed, now), committed.metadata())));
@@ -51,7 +55,8 @@ public record CoordinatedOffsets(
                 outputs.put(group.groupId(), group.outputs());
             }
         }
-        return new Backups.ShardOffsets(BackupKeys.GROUPS, shard.partition(), shard.leaderEpoch(), offsets, outputs);
+        return new Backups.ShardOffsets(
+                BackupKeys.GROUPS, shard.partition(), shard.leaderEpoch(), offsets, outputs, pending);
     }
 
     private Backups.ShardOffsets ofQueues(Snapshot<QueueStateShard.Start> shard) {
@@ -66,7 +71,8 @@ public record CoordinatedOffsets(
                     .flatMap(now::topic)
                     .ifPresent(letters -> outputs.put(start.queue(), Set.of(letters.id())));
         }
-        return new Backups.ShardOffsets(BackupKeys.QUEUES, shard.partition(), shard.leaderEpoch(), offsets, outputs);
+        return new Backups.ShardOffsets(
+                BackupKeys.QUEUES, shard.partition(), shard.leaderEpoch(), offsets, outputs, Set.of());
     }
 
     /** A consumer may commit after a restore what it has read before. Only its epoch shows that, and no backup has it. */

@@ -42,7 +42,7 @@ final class CoordinatedOffsetsTest {
 
     private long savedOfGroup(int lastEpoch) {
         var offset = new CommittedOffset(12, lastEpoch, "", 0, 0, leaderEpoch());
-        var group = new GroupStanding("billing", 0, Map.of(ORDERS, offset), Set.of());
+        var group = new GroupStanding("billing", 0, Map.of(ORDERS, offset), Set.of(), List.of());
         return saved(List.of(new Snapshot<>(0, 0, List.of(group))), List.of());
     }
 

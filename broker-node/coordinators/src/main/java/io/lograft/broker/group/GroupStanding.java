@@ -2,6 +2,7 @@ package io.lograft.broker.group;
 
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -9,6 +10,11 @@ import java.util.Set;
  * How many members a group has, and how far it has committed.
  *
  * @param outputs the topics that its transactions write to
+ * @param pending the transactions that have sent it offsets, and whose outcome it does not know yet
  */
 public record GroupStanding(
-        String groupId, int memberCount, Map<PartitionId, CommittedOffset> offsets, Set<TopicId> outputs) {}
+        String groupId,
+        int memberCount,
+        Map<PartitionId, CommittedOffset> offsets,
+        Set<TopicId> outputs,
+        List<GroupTransaction> pending) {}

@@ -67,8 +67,7 @@ final class GroupViews {
     Collection<GroupStanding> standingsToSave(TopicCatalog topics) {
         return standings(groupId -> {
             SortedMap<PartitionId, CommittedOffset> saved = offsets.of(groupId);
-            saved.keySet()
-                    .removeIf(partition -> topics.restorableEnd(partition).orElse(Long.MAX_VALUE) < Long.MAX_VALUE);
+            saved.keySet().removeIf(partition -> topics.isCutByRestore(partition));
             return saved;
         });
     }
@@ -80,7 +79,11 @@ final class GroupViews {
                         group.groupId(),
                         group.members().size(),
                         CommittedOffset.positions(offsetsOf.apply(group.groupId())),
-                        outputs.of(group.groupId())))
+                        outputs.of(group.groupId()),
+                        pending.of(group.groupId())
+                                .map(PendingOffsets.Entry::transaction)
+                                .distinct()
+                                .toList()))
                 .toList();
     }
 }

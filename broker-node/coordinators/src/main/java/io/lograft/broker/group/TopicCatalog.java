@@ -37,6 +37,11 @@ public interface TopicCatalog {
         return OptionalLong.empty();
     }
 
+    /** True for the partition of a deleted topic whose restore may lack its last records. */
+    default boolean isCutByRestore(PartitionId partition) {
+        return restorableEnd(partition).orElse(Long.MAX_VALUE) < Long.MAX_VALUE;
+    }
+
     /** True from metadata version 6 on, when the groups' log may hold what restores need. */
     default boolean storesProcedures() {
         return true;

@@ -153,8 +153,8 @@ class InsightTest {
 
     @Test
     void lagLeavesDeletedRecordsOutAndTakesAnyName() {
-        GroupStanding group =
-                new GroupStanding("a\"\\\n", 2, Map.of(ORDERS, new CommittedOffset(10, -1, "", 0)), Set.of());
+        GroupStanding group = new GroupStanding(
+                "a\"\\\n", 2, Map.of(ORDERS, new CommittedOffset(10, -1, "", 0)), Set.of(), List.of());
         GroupLags.Leaders leaders = new GroupLags.Leaders() {
             @Override
             public Map<PartitionId, GroupLags.Ends> ends(Set<PartitionId> partitions) {

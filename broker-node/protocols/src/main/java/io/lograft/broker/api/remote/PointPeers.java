@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.broker.remote.point.PointDraft.PartAnswer;
 import io.lograft.broker.remote.point.PointDraft.PartQuestion;
+import io.lograft.broker.remote.point.PointDraft.PendingTransaction;
 import io.lograft.broker.transport.Destination;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.model.BrokerId;
@@ -18,6 +19,7 @@ import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.WireBytes;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /** Carries the questions of a restore point to the leaders, and their answers back. Safe for use by several threads. */
 public record PointPeers(PeerCalls peers) {
@@ -64,6 +66,10 @@ public record PointPeers(PeerCalls peers) {
                             .setPartition(saved.partition().partition())
                             .setOffset(saved.offset())
                             .setMetadata(saved.metadata()));
+            answer.pending()
+                    .forEach(one -> part.addPendingTransactionsBuilder()
+                            .setProducerId(one.producerId())
+                            .setNumber(one.number()));
         }
         return response.build();
     }
@@ -79,6 +85,9 @@ public record PointPeers(PeerCalls peers) {
         return new PartAnswer(
                 partition(part.getTopicId(), part.getPartition()),
                 positions,
+                part.getPendingTransactionsList().stream()
+                        .map(one -> new PendingTransaction(one.getProducerId(), one.getNumber()))
+                        .collect(Collectors.toSet()),
                 part.getStartOffset(),
                 part.getStableOffset(),
                 part.getHighWatermark());

@@ -3,6 +3,7 @@ package io.lograft.broker.remote.backup;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.broker.remote.legacy.ShardBackups;
+import io.lograft.broker.remote.point.PointDraft.PendingTransaction;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.TopicId;
@@ -23,15 +24,17 @@ public final class Backups {
      *
      * @param outputs the topics that groups write to in their transactions, or queues their dead letters. Only
      *     {@link ShardBackups} needs them
+     * @param pending the transactions whose offsets are not among {@code offsets} yet
      */
     public record ShardOffsets(
             BackupKeys kind,
             int partition,
             int leaderEpoch,
             List<SavedOffset> offsets,
-            Map<String, Set<TopicId>> outputs) {
+            Map<String, Set<TopicId>> outputs,
+            Set<PendingTransaction> pending) {
         public ShardOffsets(BackupKeys kind, int partition, int leaderEpoch, List<SavedOffset> offsets) {
-            this(kind, partition, leaderEpoch, offsets, Map.of());
+            this(kind, partition, leaderEpoch, offsets, Map.of(), Set.of());
         }
     }
 

@@ -17,6 +17,7 @@ import io.lograft.model.InternalTopic;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -64,7 +65,8 @@ public record LedParts(
                         .thenApply(shards -> questions.stream()
                                 .flatMap(asked -> shards.stream()
                                         .filter(shard -> isAskedFor(shard, asked))
-                                        .map(shard -> new PartAnswer(asked.partition(), shard.offsets(), 0, 0, 0)))
+                                        .map(shard -> new PartAnswer(
+                                                asked.partition(), shard.offsets(), shard.pending(), 0, 0, 0)))
                                 .toList());
     }
 
@@ -92,6 +94,6 @@ public record LedParts(
             uploads.uploadNow(asked.partition(), asked.uploadBelow());
         }
         return new PartAnswer(
-                asked.partition(), List.of(), view.logStartOffset(), view.lastStableOffset(), highWatermark);
+                asked.partition(), List.of(), Set.of(), view.logStartOffset(), view.lastStableOffset(), highWatermark);
     }
 }

@@ -15,8 +15,12 @@ import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -45,10 +49,14 @@ public final class PointDraft {
     /** To a partition's leader, who is to upload the records below {@code uploadBelow}. */
     public record PartQuestion(PartitionId partition, int leaderEpoch, long uploadBelow) {}
 
-    /** A coordinator's partition has only positions, and any other only the three offsets. */
+    /** A transaction that has sent offsets to a group, whose coordinator does not know its outcome yet. */
+    public record PendingTransaction(long producerId, int number) {}
+
+    /** A coordinator's partition has only positions and pending transactions, and any other only the three offsets. */
     public record PartAnswer(
             PartitionId partition,
             List<SavedOffset> positions,
+            Set<PendingTransaction> pending,
             long startOffset,
             long stableOffset,
             long highWatermark) {}
@@ -62,6 +70,9 @@ public final class PointDraft {
 
     private final SortedSet<SavedOffset> groups = new TreeSet<>(ORDER);
     private final SortedMap<PartitionId, Long> ends = new TreeMap<>();
+    /** For each coordinator of groups: those pending in its first answer, and in each since. */
+    private final Map<PartitionId, Set<PendingTransaction>> pending = new HashMap<>();
+
     /** The partitions that the step waits for. */
     private final SortedMap<PartitionId, Cause> open = new TreeMap<>();
 
@@ -164,11 +175,26 @@ public final class PointDraft {
         } else if (image.topic(id.topic())
                 .flatMap(TopicImage::internalTopic)
                 .equals(Optional.of(InternalTopic.OFFSETS))) {
-            groups.addAll(answer.positions());
+            takeGroups(answer);
         } else {
             answer.positions().stream()
                     .filter(position -> position.isStart() == (step == Step.STARTS))
                     .forEach(position -> queues.merge(position, position, (one, other) -> one.upTo(other.offset())));
+        }
+    }
+
+    /**
+     * A producer hears of its commit before the group does, so a pending offset may be acknowledged already. Later
+     * transactions are not waited for, or a busy group would hold the point up for ever.
+     */
+    private void takeGroups(PartAnswer answer) {
+        Set<PendingTransaction> awaited =
+                pending.computeIfAbsent(answer.partition(), first -> new HashSet<>(answer.pending()));
+        awaited.retainAll(answer.pending());
+        if (awaited.isEmpty()) {
+            groups.addAll(answer.positions());
+        } else {
+            open.put(answer.partition(), Cause.TRANSACTION);
         }
     }
 

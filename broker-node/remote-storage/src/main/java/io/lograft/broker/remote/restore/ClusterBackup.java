@@ -55,35 +55,48 @@ record ClusterBackup(
     static CompletableFuture<ClusterBackup> read(BucketReader bucket, String clusterId) {
         return metadataOf(bucket, clusterId).thenCompose(newest -> {
             MetadataBackup metadata = checked(newest, clusterId);
-            return ownOrInherited(bucket, metadata.image(), image -> pointOf(bucket, image))
-                    .thenApply(Owned::backup)
-                    .thenCompose(point -> {
-                        var schemas =
-                                ownOrInherited(bucket, metadata.image(), image -> schemasOf(bucket, image.clusterId()));
-                        Function<BackupKeys, CompletableFuture<SavedProgress>> legacy =
-                                kind -> point.content().isPresent()
-                                        ? CompletableFuture.completedFuture(SavedProgress.NONE)
-                                        : SavedProgress.read(bucket.store(), clusterId, kind);
-                        var groups = legacy.apply(BackupKeys.GROUPS);
-                        var queues = legacy.apply(BackupKeys.QUEUES);
-                        return CompletableFuture.allOf(schemas, groups, queues)
-                                .thenApply(all -> new ClusterBackup(
-                                        metadata,
-                                        point,
-                                        groups.join(),
-                                        queues.join(),
-                                        schemas.join().backup().content(),
-                                        schemas.join().clusterId(),
-                                        Stream.of(
-                                                        newest.notes(),
-                                                        point.notes(),
-                                                        groups.join().notes(),
-                                                        queues.join().notes(),
-                                                        schemas.join().backup().notes())
-                                                .flatMap(List::stream)
-                                                .toList()));
-                    });
+            var point = ownOrInherited(bucket, metadata.image(), image -> pointOf(bucket, image))
+                    .thenApply(Owned::backup);
+            // A source that still runs saves the schemas before the point that needs them.
+            var schemas = point.thenCompose(
+                    found -> ownOrInherited(bucket, metadata.image(), image -> schemasOf(bucket, image.clusterId())));
+            var groups = point.thenCompose(found -> inPlaceOf(found, bucket, clusterId, BackupKeys.GROUPS));
+            var queues = point.thenCompose(found -> inPlaceOf(found, bucket, clusterId, BackupKeys.QUEUES));
+            return CompletableFuture.allOf(schemas, groups, queues)
+                    .thenApply(all -> of(newest, point.join(), groups.join(), queues.join(), schemas.join()));
         });
+    }
+
+    /** A cluster without a restore point may have the older backups of its coordinators. */
+    private static CompletableFuture<SavedProgress> inPlaceOf(
+            NewestBackup<RestorePoint> point, BucketReader bucket, String clusterId, BackupKeys kind) {
+        return point.content().isPresent()
+                ? CompletableFuture.completedFuture(SavedProgress.NONE)
+                : SavedProgress.read(bucket.store(), clusterId, kind);
+    }
+
+    private static ClusterBackup of(
+            NewestBackup<MetadataBackup> metadata,
+            NewestBackup<RestorePoint> point,
+            SavedProgress groups,
+            SavedProgress queues,
+            Owned<SchemasBackup> schemas) {
+        List<String> notes = Stream.of(
+                        metadata.notes(),
+                        point.notes(),
+                        groups.notes(),
+                        queues.notes(),
+                        schemas.backup().notes())
+                .flatMap(List::stream)
+                .toList();
+        return new ClusterBackup(
+                metadata.content().orElseThrow(),
+                point,
+                groups,
+                queues,
+                schemas.backup().content(),
+                schemas.clusterId(),
+                notes);
     }
 
     /** Until a restored cluster has saved offsets or schemas of its own, those that it has come from still hold. */

@@ -4,9 +4,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.lograft.access.AccessEntry;
 import io.lograft.broker.log.config.CleanupConfig;
+import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.SchemasBackup;
 import io.lograft.broker.remote.restore.ClusterRestoreSteps.Offsets;
 import io.lograft.broker.remote.restore.ClusterRestoreSteps.Step;
+import io.lograft.broker.remote.store.StoreException;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
@@ -14,12 +16,14 @@ import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.control.Restoration;
 import io.lograft.metadata.control.RestoreRules;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.ratis.MetadataBackup;
 import io.lograft.model.Backoff;
 import io.lograft.model.BrokerId;
 import io.lograft.model.EpochStart;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.RestoreClusterRequest;
 import io.lograft.proto.v1.RestoreClusterResponse;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -91,9 +95,30 @@ public final class ClusterRestore {
                                 .isPresent()
                         ? again(request, source)
                         : ClusterBackup.read(context.bucket(), source)
-                                .thenCompose(backup -> restore(request, backup, access)));
+                                .thenCompose(backup -> restore(request, backup, access)))
+                .thenCompose(report ->
+                        request.getExecute() ? saveResult().thenApply(saved -> report) : completedFuture(report));
         lastRun = run;
         return run;
+    }
+
+    /**
+     * Clients start when the restore has answered. By then, the cluster's newest backup must not be one from before it. Any
+     * broker may write this one, because the metadata's index orders the backups.
+     */
+    private CompletableFuture<Void> saveResult() {
+        ClusterImage image = image();
+        long wallMs = context.clock().wallMs();
+        String key = new BackupKeys.Version(BackupKeys.METADATA.prefix(image.clusterId()), image.index(), wallMs).key();
+        return context.bucket()
+                .store()
+                .put(key, List.of(ByteBuffer.wrap(new MetadataBackup(image, wallMs).toBytes())))
+                .exceptionally(failure -> {
+                    throw new RestoreException(
+                            "the cluster is restored, but has no backup of its own yet; run the command again before you start clients: "
+                                    + StoreException.unwrap(failure).getMessage(),
+                            failure);
+                });
     }
 
     /** To be called every few seconds. It never takes over the source's objects, as only an operator may decide that. */

@@ -11,7 +11,6 @@ import io.lograft.access.BlockedUser;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.backup.Backups;
-import io.lograft.broker.remote.backup.MetadataSeries;
 import io.lograft.broker.remote.backup.SchemaSeries;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.RemoteKeys;
@@ -325,8 +324,6 @@ final class LostClusterTest {
     @Test
     void aRestoredClusterHasItsSourcesPointAndSchemasUntilItHasSavedItsOwn() {
         run(from(URL));
-        new MetadataSeries(RestoreRig.backupContext(second)).start();
-        second.pass(3_000);
 
         ClusterBackup backup =
                 ClusterBackup.read(RestoreRig.bucket(second), "second").join();
@@ -336,6 +333,19 @@ final class LostClusterTest {
                 .containsExactly(80L);
         assertThat(backup.schemas()).contains(SCHEMAS);
         assertThat(backup.lastKnownRestore()).contains("cluster");
+    }
+
+    @Test
+    void aRestoreSucceedsOnlyOnceTheBucketHasItsResult() {
+        second.store.refuses = call -> call.startsWith("put " + BackupKeys.ofCluster("second"));
+        assertThatThrownBy(() -> run(from(URL))).hasMessageStartingWith("the cluster is restored, but has no backup");
+        second.store.refuses = call -> false;
+
+        assertThat(run(from(URL)).getWasComplete()).isTrue();
+
+        ClusterImage saved =
+                ClusterBackup.read(RestoreRig.bucket(second), "second").join().image();
+        assertThat(saved.topic("orders")).isPresent();
     }
 
     @Test
@@ -383,6 +393,7 @@ final class LostClusterTest {
     void afterATakeOverTheOriginalsObjectsGoAsTheyExpire() {
         run(from(URL));
         assertThat(run(from(URL).setTakeOver(true)).getIsTakenOver()).isTrue();
+        lose(key -> key.startsWith(BackupKeys.ofCluster("second")));
         second.deleteRecords(100);
         TakenOverKeys sweeper = new TakenOverKeys(RestoreRig.context(second), RestoreRig.SELF, 10_000);
         List<String> before = keys(second, "cluster/", "");
@@ -431,7 +442,7 @@ final class LostClusterTest {
         second.pass(3_000);
         assertThat(keys(second, BackupKeys.ofCluster("second"), "")).isNotEmpty();
         second.store.refuses = call -> call.startsWith("put " + BackupKeys.ofCluster("second"));
-        run(from(URL).setTakeOver(true));
+        assertThatThrownBy(() -> run(from(URL).setTakeOver(true))).hasMessageContaining("has no backup of its own");
         List<String> before = keys(second, "cluster/", "");
 
         new TakenOverKeys(RestoreRig.context(second), RestoreRig.SELF, 0).sweepIfDue();

@@ -17,6 +17,7 @@ import io.lograft.broker.remote.inspect.BucketVerifier;
 import io.lograft.broker.remote.inspect.VerifiedMetadata;
 import io.lograft.broker.remote.legacy.ShardBackups;
 import io.lograft.broker.remote.point.PointDraft;
+import io.lograft.broker.remote.point.PointDraft.PendingTransaction;
 import io.lograft.broker.remote.point.PointObstacle;
 import io.lograft.broker.remote.store.StoreException;
 import io.lograft.metadata.command.MetadataCommand;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -48,6 +50,7 @@ final class RestorePointsTest {
     private final Map<String, Long> committed = new TreeMap<>();
     private Supplier<List<SavedOffset>> queue = List::of;
     private CompletableFuture<Void> schemas = completedFuture(null);
+    private Set<PendingTransaction> pending = Set.of();
     private int coordinatorEpoch;
     private RestorePoints points;
 
@@ -87,7 +90,7 @@ final class RestorePointsTest {
                 .map(group -> new SavedOffset(group.getKey(), ORDERS, group.getValue(), ""))
                 .toList();
         return completedFuture(List.of(
-                new Backups.ShardOffsets(BackupKeys.GROUPS, 0, coordinatorEpoch, groups),
+                new Backups.ShardOffsets(BackupKeys.GROUPS, 0, coordinatorEpoch, groups, Map.of(), pending),
                 new Backups.ShardOffsets(BackupKeys.QUEUES, 0, 0, queue.get())));
     }
 
@@ -202,6 +205,31 @@ final class RestorePointsTest {
     }
 
     @Test
+    void theOffsetsOfATransactionWhoseMarkerIsLateAreWaitedFor() {
+        broker.write(1);
+        pending = Set.of(new PendingTransaction(7, 1));
+
+        assertWaitsFor(PointObstacle.Cause.TRANSACTION, "a transaction is open in __consumer_offsets-0");
+
+        committed.put("stage", 3L);
+        pending = Set.of();
+        broker.pass(5_000);
+        assertThat(savedOffset()).isEqualTo(3);
+    }
+
+    @Test
+    void aGroupThatIsAlwaysInATransactionHoldsNoPointUp() {
+        pending = Set.of(new PendingTransaction(7, 1));
+        CompletableFuture<PointOutcome> point = points.takeNow(18_000);
+        broker.pass(1_000);
+        assertThat(point).isNotDone();
+
+        pending = Set.of(new PendingTransaction(7, 2));
+
+        assertThat(broker.await(point)).isInstanceOf(PointOutcome.Saved.class);
+    }
+
+    @Test
     void aPartitionWithoutALeaderIsNamed() {
         broker.dropDisk();
 
@@ -248,12 +276,13 @@ final class RestorePointsTest {
             draft.advance(broker.image());
             draft.questions()
                     .get(RestoreRig.SELF)
-                    .forEach(asked -> draft.take(new PointDraft.PartAnswer(asked.partition(), List.of(), 0, 2, 9)));
+                    .forEach(asked ->
+                            draft.take(new PointDraft.PartAnswer(asked.partition(), List.of(), Set.of(), 0, 2, 9)));
         }
         assertThat(draft.obstacle())
                 .contains(new PointObstacle(PointObstacle.Cause.TRANSACTION, "a transaction is open in orders-0"));
 
-        draft.take(new PointDraft.PartAnswer(ORDERS, List.of(), 0, 2, 2));
+        draft.take(new PointDraft.PartAnswer(ORDERS, List.of(), Set.of(), 0, 2, 2));
 
         assertThat(draft.advance(broker.image())).isEqualTo(PointDraft.Step.COMPLETE);
     }

@@ -62,7 +62,7 @@ final class StageRestoreTest {
     private Backups.ShardOffsets shard() {
         List<SavedOffset> offsets =
                 doneCount == 0 ? List.of() : List.of(new SavedOffset("stage", INPUT, doneCount, ""));
-        return new Backups.ShardOffsets(kind, 0, coordinatorEpoch, offsets, Map.of("stage", outputs));
+        return new Backups.ShardOffsets(kind, 0, coordinatorEpoch, offsets, Map.of("stage", outputs), Set.of());
     }
 
     /** Only the first results are uploaded at once. */
@@ -226,8 +226,8 @@ final class StageRestoreTest {
         work(2);
         SavedOffset added = new SavedOffset("stage", ADDED, 1, "");
         SavedOffset redriven = new SavedOffset("stage", ORDERS, 1, "redriven:0");
-        otherShards.add(new Backups.ShardOffsets(kind, 1, 0, List.of(added), Map.of("stage", outputs)));
-        otherShards.add(new Backups.ShardOffsets(kind, 2, 0, List.of(redriven), Map.of("stage", outputs)));
+        otherShards.add(new Backups.ShardOffsets(kind, 1, 0, List.of(added), Map.of("stage", outputs), Set.of()));
+        otherShards.add(new Backups.ShardOffsets(kind, 2, 0, List.of(redriven), Map.of("stage", outputs), Set.of()));
         broker.pass(3_000);
         work(2);
 
@@ -281,8 +281,8 @@ final class StageRestoreTest {
     }
 
     private void addShardWithOtherPartition(Map<String, Set<TopicId>> itsOutputs) {
-        otherShards.add(
-                new Backups.ShardOffsets(kind, 1, 0, List.of(new SavedOffset("stage", ADDED, 1, "")), itsOutputs));
+        otherShards.add(new Backups.ShardOffsets(
+                kind, 1, 0, List.of(new SavedOffset("stage", ADDED, 1, "")), itsOutputs, Set.of()));
         broker.pass(3_000);
     }
 

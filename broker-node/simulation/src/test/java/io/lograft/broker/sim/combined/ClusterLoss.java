@@ -112,15 +112,15 @@ final class ClusterLoss {
                         () -> fresh.after(world.between(100, 1_000), () -> ask(request, answer))));
     }
 
-    /** The bucket lacks records of a point only if a topic was purged after the last backup of the metadata. */
+    /** Only a purge gives up records of a point. An older backup of the metadata may still have that topic. */
     private void requireNoRisk(RestoreClusterResponse report) {
-        if (report.getGroupsAtRiskCount() > 0
-                && report.getTopicsList().stream()
-                        .noneMatch(topic -> run.ledger().isForfeited(WireBytes.topicId(topic.getTopicId())))) {
-            run.fail(
-                    Invariant.NO_INPUT_SKIPPED_AFTER_RESTORE,
-                    report.getGroupsAtRisk(0).getReason());
-        }
+        List<String> purged = report.getTopicsList().stream()
+                .filter(topic -> run.ledger().isForfeited(WireBytes.topicId(topic.getTopicId())))
+                .map(topic -> topic.getName())
+                .toList();
+        report.getGroupsAtRiskList().stream()
+                .filter(risk -> purged.stream().noneMatch(risk.getReason()::contains))
+                .forEach(risk -> run.fail(Invariant.NO_INPUT_SKIPPED_AFTER_RESTORE, risk.getReason()));
     }
 
     private void killSoon() {

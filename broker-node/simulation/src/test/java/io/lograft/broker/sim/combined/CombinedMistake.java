@@ -20,6 +20,7 @@ import io.lograft.metadata.image.PartitionImage;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -91,7 +92,7 @@ enum CombinedMistake {
         }
         return real.stream()
                 .map(answer -> image.nameOf(answer.partition()).startsWith(CombinedTopics.RESULTS)
-                        ? new PointDraft.PartAnswer(answer.partition(), List.of(), 0, 0, 0)
+                        ? new PointDraft.PartAnswer(answer.partition(), List.of(), Set.of(), 0, 0, 0)
                         : answer)
                 .toList();
     }

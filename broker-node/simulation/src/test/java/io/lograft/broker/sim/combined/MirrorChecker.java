@@ -183,7 +183,8 @@ final class MirrorChecker {
         }
         if (ending.getGroupsAtRiskCount() > 0) {
             run.tally().count(Tally.Event.MIRRORED_GROUP_AT_RISK);
-        } else if (offset.isPresent() && source.outputEnd(offset.get()) > end(source.output)) {
+        }
+        if (offset.isPresent() && source.outputEnd(offset.get()) > end(source.output)) {
             run.fail(
                     Invariant.NO_INPUT_SKIPPED_AFTER_FAILOVER,
                     source.group + " continues at " + offset.get() + ", whose output ends at "
