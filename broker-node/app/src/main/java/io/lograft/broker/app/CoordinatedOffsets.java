@@ -2,12 +2,14 @@ package io.lograft.broker.app;
 
 import io.lograft.broker.coordinator.CoordinatorRuntime.Snapshot;
 import io.lograft.broker.group.CommittedOffset;
+import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupStanding;
 import io.lograft.broker.queue.store.QueueStateShard;
 import io.lograft.broker.remote.backup.Backups;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.broker.remote.legacy.RemainingEnds;
+import io.lograft.broker.remote.point.PointDraft;
 import io.lograft.broker.remote.point.PointDraft.PendingTransaction;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
@@ -47,7 +49,10 @@ public record CoordinatedOffsets(
         Map<String, Set<TopicId>> outputs = new HashMap<>();
         Set<PendingTransaction> pending = new HashSet<>();
         for (GroupStanding group : shard.entries()) {
-            group.pending().forEach(one -> pending.add(new PendingTransaction(one.producerId(), one.number())));
+            group.pending().stream()
+                    .filter(one -> readsUploads(one, now))
+                    .map(GroupOverview.Pending::transaction)
+                    .forEach(one -> pending.add(new PendingTransaction(one.producerId(), one.number())));
             group.offsets()
                     .forEach((partition, committed) -> offsets.add(new SavedOffset(
                             group.groupId(), partition, offsetOf(partition, committed, now), committed.metadata())));
@@ -57,6 +62,13 @@ public record CoordinatedOffsets(
         }
         return new Backups.ShardOffsets(
                 BackupKeys.GROUPS, shard.partition(), shard.leaderEpoch(), offsets, outputs, pending);
+    }
+
+    /** A topic without uploads comes back empty, so no restore point has to wait for its offsets. */
+    private static boolean readsUploads(GroupOverview.Pending pending, ClusterImage now) {
+        return pending.partitions().stream()
+                .flatMap(partition -> now.hostedTopic(partition.topic()).stream())
+                .anyMatch(PointDraft::uploads);
     }
 
     private Backups.ShardOffsets ofQueues(Snapshot<QueueStateShard.Start> shard) {

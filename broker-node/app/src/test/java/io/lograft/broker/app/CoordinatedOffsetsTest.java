@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.coordinator.CoordinatorRuntime.Snapshot;
 import io.lograft.broker.group.CommittedOffset;
+import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupStanding;
+import io.lograft.broker.group.GroupTransaction;
 import io.lograft.broker.queue.store.QueueStateShard;
 import io.lograft.broker.remote.TieredBroker;
+import io.lograft.broker.remote.point.PointDraft.PendingTransaction;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.RestoreStep;
 import java.util.List;
@@ -54,6 +57,26 @@ final class CoordinatedOffsetsTest {
                 .offsets()
                 .getFirst()
                 .offset();
+    }
+
+    private Set<PendingTransaction> awaited() {
+        var sent = new GroupOverview.Pending(new GroupTransaction(7, 0, 3), 0, List.of(ORDERS));
+        var shard = new Snapshot<>(0, 0, List.of(new GroupStanding("billing", 0, Map.of(), Set.of(), List.of(sent))));
+        return new CoordinatedOffsets(
+                        () -> completedFuture(List.of(shard)), () -> completedFuture(List.of()), broker::image)
+                .get()
+                .join()
+                .getFirst()
+                .pending();
+    }
+
+    @Test
+    void aTransactionIsAwaitedOnlyIfItHasSentOffsetsOfATopicThatUploads() {
+        assertThat(awaited()).containsExactly(new PendingTransaction(7, 3));
+
+        broker.alter("remote.log.copy.disable=true");
+
+        assertThat(awaited()).isEmpty();
     }
 
     @Test

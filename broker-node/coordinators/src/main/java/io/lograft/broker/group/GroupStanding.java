@@ -17,4 +17,4 @@ public record GroupStanding(
         int memberCount,
         Map<PartitionId, CommittedOffset> offsets,
         Set<TopicId> outputs,
-        List<GroupTransaction> pending) {}
+        List<GroupOverview.Pending> pending) {}

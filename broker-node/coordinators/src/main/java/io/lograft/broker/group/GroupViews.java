@@ -80,10 +80,7 @@ final class GroupViews {
                         group.members().size(),
                         CommittedOffset.positions(offsetsOf.apply(group.groupId())),
                         outputs.of(group.groupId()),
-                        pending.of(group.groupId())
-                                .map(PendingOffsets.Entry::transaction)
-                                .distinct()
-                                .toList()))
+                        pending.describe(group.groupId())))
                 .toList();
     }
 }

@@ -431,13 +431,14 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /** Writes the checkpoint of a move's complete copy, durably. It goes by the topic's id, because a name may pass to another topic. */
-    public void checkpointCopy(PartitionId id, Checkpoint checkpoint) throws IOException {
-        checkpoint(Map.of(keyOfCopy(id), checkpoint));
+    public void checkpointCopy(PartitionId id, TopicPartition name, Checkpoint checkpoint) throws IOException {
+        // After a rollback, a version before 0.5.0 looks for it under the name.
+        checkpoint(Map.of(keyOfCopy(id), checkpoint, name, checkpoint));
     }
 
     /** Gives a free name the checkpoint of a copy, durably, before the copy gets that name. */
     public void adoptCheckpointOfCopy(PartitionId id, TopicPartition name) throws IOException {
-        // Versions before 0.5.0 have recorded it under the name.
+        // Versions before 0.5.0 have recorded it only under the name.
         if (logStarts.has(keyOfCopy(id))) {
             List.of(recoveryPoints, highWatermarks, logStarts).forEach(table -> table.copy(keyOfCopy(id), name));
             checkpoint(Map.of());

@@ -384,7 +384,7 @@ public final class ReplicaHost {
     CompletableFuture<Void> recordCopy(PartitionId id, TopicPartition name, LogDirectory.Checkpoint point) {
         return write(() -> {
             copyNames.put(id, name);
-            directory.checkpointCopy(id, point);
+            directory.checkpointCopy(id, name, point);
         });
     }
 

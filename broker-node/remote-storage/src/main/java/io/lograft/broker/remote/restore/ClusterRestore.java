@@ -89,36 +89,45 @@ public final class ClusterRestore {
         CompletableFuture<RestoreClusterResponse> run = lastRun.handle((before, failure) -> null)
                 .thenCompose(turn -> context.currentImage())
                 .thenCompose(image -> sourceOf(request, image))
-                .thenCompose(source -> image().remote()
-                                .origin()
-                                .filter(OriginRecord::isComplete)
-                                .isPresent()
+                .thenCompose(source -> isRestored(image())
                         ? again(request, source)
                         : ClusterBackup.read(context.bucket(), source)
                                 .thenCompose(backup -> restore(request, backup, access)))
-                .thenCompose(report ->
-                        request.getExecute() ? saveResult().thenApply(saved -> report) : completedFuture(report));
+                .thenCompose(report -> request.getExecute() ? onceSaved(report) : completedFuture(report));
         lastRun = run;
         return run;
     }
 
-    /**
-     * Clients start when the restore has answered. By then, the cluster's newest backup must not be one from before it. Any
-     * broker may write this one, because the metadata's index orders the backups.
-     */
-    private CompletableFuture<Void> saveResult() {
-        ClusterImage image = image();
-        long wallMs = context.clock().wallMs();
-        String key = new BackupKeys.Version(BackupKeys.METADATA.prefix(image.clusterId()), image.index(), wallMs).key();
-        return context.bucket()
-                .store()
-                .put(key, List.of(ByteBuffer.wrap(new MetadataBackup(image, wallMs).toBytes())))
-                .exceptionally(failure -> {
+    /** Clients start when the restore has answered. By then, the cluster's newest backup must not be one from before it. */
+    private CompletableFuture<RestoreClusterResponse> onceSaved(RestoreClusterResponse report) {
+        return ClusterBackup.metadataOf(context.bucket(), image().clusterId())
+                .thenCompose(newest -> newest.content()
+                                .filter(saved -> isRestored(saved.image()))
+                                .isPresent()
+                        ? completedFuture(null)
+                        : save(image()))
+                .handle((saved, failure) -> {
+                    if (failure == null) {
+                        return report;
+                    }
+                    log(report);
                     throw new RestoreException(
-                            "the cluster is restored, but has no backup of its own yet; run the command again before you start clients: "
+                            "the cluster is restored, but has no backup of its own yet; run the command again before you"
+                                    + " start clients, and read its warnings in the brokers' logs: "
                                     + StoreException.unwrap(failure).getMessage(),
                             failure);
                 });
+    }
+
+    private static boolean isRestored(ClusterImage image) {
+        return image.remote().origin().filter(OriginRecord::isComplete).isPresent();
+    }
+
+    /** Any broker may write this backup, because the metadata's index orders them. */
+    private CompletableFuture<Void> save(ClusterImage image) {
+        long wallMs = context.clock().wallMs();
+        String key = new BackupKeys.Version(BackupKeys.METADATA.prefix(image.clusterId()), image.index(), wallMs).key();
+        return context.bucket().store().put(key, List.of(ByteBuffer.wrap(new MetadataBackup(image, wallMs).toBytes())));
     }
 
     /** To be called every few seconds. It never takes over the source's objects, as only an operator may decide that. */
@@ -164,6 +173,10 @@ public final class ClusterRestore {
                             () -> LOG.warn("the restore of this cluster has failed", failure));
             return;
         }
+        log(report);
+    }
+
+    private static void log(RestoreClusterResponse report) {
         LOG.info("restored from cluster {}", report.getSourceClusterId());
         report.getNotesList().forEach(note -> LOG.warn("restore: {}", note));
         report.getGroupsAtRiskList()
