@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
  * thread.
  */
 public final class LineReader {
-    static final int LINE_BYTES_MAX = 8 << 20;
+    public static final int LINE_BYTES_MAX = 8 << 20;
 
     private final InputStream in;
     private final BooleanSupplier isCutOff;
@@ -29,7 +29,7 @@ public final class LineReader {
      * @param isCutOff asked at the end of the input: whether there would be more, so that a last line without its end
      *     is no line
      */
-    LineReader(InputStream in, BooleanSupplier isCutOff) {
+    public LineReader(InputStream in, BooleanSupplier isCutOff) {
         this.in = in;
         this.isCutOff = isCutOff;
     }
@@ -68,7 +68,7 @@ public final class LineReader {
     }
 
     /** Bytes behind the last line; at the end of the input, those of a line that was cut off. */
-    int restBytes() {
+    public int restBytes() {
         return end - start;
     }
 

@@ -1,15 +1,20 @@
 package io.lograft.cli;
 
 import io.lograft.broker.text.TerminalText;
+import io.lograft.cli.cluster.BrokerCommand;
+import io.lograft.cli.cluster.ClusterCommand;
+import io.lograft.cli.consume.ConsumeCommand;
 import io.lograft.cli.diagnostics.ClientCommand;
 import io.lograft.cli.diagnostics.DebugCommand;
 import io.lograft.cli.group.GroupCommand;
 import io.lograft.cli.kubernetes.KubernetesCommand;
 import io.lograft.cli.local.LocalCommand;
 import io.lograft.cli.log.LogCommand;
+import io.lograft.cli.metadata.MetadataQuorumCommand;
 import io.lograft.cli.migration.KafkaCommand;
 import io.lograft.cli.mirror.MirrorCommand;
 import io.lograft.cli.perf.PerfCommand;
+import io.lograft.cli.produce.ProduceCommand;
 import io.lograft.cli.profile.ConnectionNotes;
 import io.lograft.cli.profile.ProfileCommand;
 import io.lograft.cli.profile.ProfileStore;
@@ -21,6 +26,7 @@ import io.lograft.cli.security.SecurityCommand;
 import io.lograft.cli.storage.PartitionCommand;
 import io.lograft.cli.table.TableCommand;
 import io.lograft.cli.table.TableEngine;
+import io.lograft.cli.topic.TopicCommand;
 import io.lograft.cli.transaction.TransactionCommand;
 import io.lograft.client.Acks;
 import io.lograft.client.Credentials;
@@ -67,7 +73,7 @@ import picocli.CommandLine.TypeConversionException;
         synopsisSubcommandLabel = "NOUN VERB",
         footer = {"", "'lograft help NOUN' lists its verbs, and 'lograft help NOUN VERB' describes a command."})
 public final class Main implements Callable<Integer> {
-    static final int DONE = 0;
+    public static final int DONE = 0;
     static final int FAILED = 1;
     static final int WRONG_USAGE = 2;
     /** The one that has to know all others. */

@@ -35,7 +35,7 @@ public final class ResultStream extends TextStream {
     }
 
     /** True where another process reads the standard output of this one. */
-    static boolean isPipe() {
+    public static boolean isPipe() {
         try {
             return Files.readSymbolicLink(STDOUT).toString().startsWith("pipe:");
         } catch (IOException | UnsupportedOperationException e) {

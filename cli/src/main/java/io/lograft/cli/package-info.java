@@ -3,6 +3,8 @@
  * gives a command the cluster to talk to. A command returns a {@link io.lograft.cli.Result}, and does not know in
  * which format that is printed. No other module uses this one.
  *
+ * <p>This package has what the commands share. The commands themselves are in a package for each subject.
+ *
  * <p>Commands run on the main thread, one per process. They reach a cluster only through the public SDK; their JSON
  * output has stable field names. Start-up time counts: only the noun that was asked for is built, and
  * logging is off.

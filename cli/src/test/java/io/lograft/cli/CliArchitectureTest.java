@@ -44,13 +44,18 @@ final class CliArchitectureTest {
             .that()
             .resideInAnyPackage(
                     "io.lograft.cli",
+                    "io.lograft.cli.cluster",
+                    "io.lograft.cli.consume",
                     "io.lograft.cli.diagnostics",
                     "io.lograft.cli.group",
+                    "io.lograft.cli.metadata",
                     "io.lograft.cli.mirror",
+                    "io.lograft.cli.produce",
                     "io.lograft.cli.profile",
                     "io.lograft.cli.queue",
                     "io.lograft.cli.reassign",
                     "io.lograft.cli.remote",
+                    "io.lograft.cli.topic",
                     "io.lograft.cli.transaction")
             .should()
             .onlyDependOnClassesThat()
@@ -114,6 +119,7 @@ final class CliArchitectureTest {
                     "io.lograft.cli.perf",
                     "io.lograft.cli.reassign",
                     "io.lograft.cli.security",
+                    "io.lograft.cli.topic",
                     "io.lograft.broker.app.logging",
                     REPORT,
                     TEXT,

@@ -3,7 +3,7 @@ package io.lograft.cli.kafka;
 import io.lograft.broker.report.ClusterJson.Partition;
 import io.lograft.broker.text.TerminalText;
 import io.lograft.cli.Result;
-import io.lograft.cli.TopicJson;
+import io.lograft.cli.topic.TopicJson;
 import io.lograft.model.ErrorCode;
 import java.util.Base64;
 import java.util.HexFormat;

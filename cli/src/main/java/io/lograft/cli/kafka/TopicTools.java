@@ -3,9 +3,9 @@ package io.lograft.cli.kafka;
 import static io.lograft.cli.kafka.ToolClients.await;
 import static io.lograft.cli.kafka.Translation.step;
 
-import io.lograft.cli.TopicJson;
 import io.lograft.cli.kafka.Translation.Shape;
 import io.lograft.cli.kafka.Translation.Step;
+import io.lograft.cli.topic.TopicJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

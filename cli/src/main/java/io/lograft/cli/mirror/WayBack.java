@@ -2,7 +2,7 @@ package io.lograft.cli.mirror;
 
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.RecordJson;
+import io.lograft.cli.consume.RecordJson;
 import io.lograft.client.Admin;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerRecord;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.report.ClusterJson;
 import io.lograft.cli.Result;
 import io.lograft.cli.ResultStream;
-import io.lograft.cli.TopicJson;
+import io.lograft.cli.topic.TopicJson;
 import io.lograft.client.Lograft;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;

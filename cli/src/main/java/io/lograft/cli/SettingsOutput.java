@@ -1,0 +1,23 @@
+package io.lograft.cli;
+
+import io.lograft.client.Operations;
+import io.lograft.model.SettingUnit;
+import java.util.List;
+import java.util.Map;
+
+/** What the commands for topics and for brokers print about settings. */
+public final class SettingsOutput {
+    private SettingsOutput() {}
+
+    public static Table table(List<Operations.Setting> settings) {
+        Table table = new Table("SETTING", "VALUE", "SOURCE");
+        settings.forEach(setting ->
+                table.row(setting.name(), setting.value().isEmpty() ? "-" : setting.value(), setting.source()));
+        return table;
+    }
+
+    public static void noteSeconds(CliContext context, Map<String, String> configs) {
+        configs.forEach((key, value) -> SettingUnit.secondsNote(key, value)
+                .ifPresent(note -> context.err().println("note: " + note)));
+    }
+}

@@ -1,0 +1,70 @@
+package io.lograft.cli.cluster;
+
+import io.lograft.cli.CliContext;
+import io.lograft.cli.ClusterVerb;
+import io.lograft.cli.Result;
+import io.lograft.cli.SettingsOutput;
+import io.lograft.client.Lograft;
+import io.lograft.client.Operations;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code broker config}. */
+@Command(
+        name = "config",
+        description = {
+            "Show the settings of a running broker and where each comes from, or change some without a restart.",
+            "Changes are kept in the metadata and override the brokers' files."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  lograft broker config 2",
+            "  lograft broker config 2 --set logging.level=debug",
+            "  lograft broker config --set log.retention.ms=3d"
+        })
+final class BrokerConfigCommand extends ClusterVerb {
+    @Parameters(
+            paramLabel = "ID",
+            arity = "0..1",
+            description = "The broker. Default: change all brokers, or show any one broker.")
+    private Integer brokerId;
+
+    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting and its new value; may be repeated.")
+    private Map<String, String> set = new LinkedHashMap<>();
+
+    @Option(
+            names = "--remove",
+            paramLabel = "KEY",
+            description = "Remove a setting that was changed at run time; may be repeated.")
+    private List<String> removed = new ArrayList<>();
+
+    private record Shown(int brokerId, List<Operations.Setting> settings) {}
+
+    private record Changed(Optional<Integer> brokerId, Map<String, String> set, List<String> removed) {}
+
+    @Override
+    protected Result run(CliContext context, Lograft cluster) {
+        Operations operations = cluster.admin().operations();
+        if (set.isEmpty() && removed.isEmpty()) {
+            int shown = brokerId == null ? cluster.admin().describeCluster().answeredBy() : brokerId;
+            List<Operations.Setting> settings = operations.brokerSettings(shown);
+            return Result.of(new Shown(shown, settings), SettingsOutput.table(settings));
+        }
+        if (brokerId == null) {
+            operations.alterBrokers(set, removed);
+        } else {
+            operations.alterBroker(brokerId, set, removed);
+        }
+        SettingsOutput.noteSeconds(context, set);
+        return Result.of(
+                new Changed(Optional.ofNullable(brokerId), set, removed),
+                "changed " + (brokerId == null ? "all brokers" : "broker " + brokerId));
+    }
+}

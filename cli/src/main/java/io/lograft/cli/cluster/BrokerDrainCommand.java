@@ -1,0 +1,122 @@
+package io.lograft.cli.cluster;
+
+import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.ClusterVerb;
+import io.lograft.cli.Patience;
+import io.lograft.cli.Progress;
+import io.lograft.cli.Result;
+import io.lograft.client.BrokerDrain;
+import io.lograft.client.Lograft;
+import io.lograft.model.Amount;
+import java.time.Duration;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code broker drain}. */
+@Command(
+        name = "drain",
+        description = {
+            "Move leadership away from a running broker, and keep it out of ISRs.",
+            "The broker continues to serve and replicate. To end the drain, run broker undrain or restart it."
+        },
+        footer = {"", "Example:", "  lograft broker drain 2"})
+final class BrokerDrainCommand extends ClusterVerb {
+    private static final long PAUSE_MS = 250;
+    private static final int STANDSTILL_SECONDS_MAX = 60;
+
+    @Parameters(paramLabel = "ID", description = "Id of the broker.")
+    private int brokerId;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description = "How long to wait until nothing is left to move. Default: until nothing has moved for 60 s.")
+    private Integer timeoutSeconds;
+
+    @Override
+    protected Result run(CliContext context, Lograft cluster) throws InterruptedException {
+        if (timeoutSeconds != null && timeoutSeconds < 0) {
+            throw new CliFailure(CliFailure.USAGE, "--timeout must not be negative, as " + timeoutSeconds + " is");
+        }
+        int seconds = timeoutSeconds == null ? STANDSTILL_SECONDS_MAX : timeoutSeconds;
+        Patience patience = new Patience(Duration.ofSeconds(seconds));
+        BrokerDrain drain = cluster.admin().drainBroker(brokerId);
+        int changed = drain.partitionsChanged();
+        int total = changed + left(drain);
+        try (Progress progress =
+                drain.isComplete() ? null : Progress.ofPartitions("drain broker " + brokerId, total, context.err())) {
+            while (!drain.isComplete() && patience.pause(PAUSE_MS)) {
+                int leftBefore = drain.leadershipsLeft() + drain.inSyncLeft();
+                int shown = left(drain);
+                drain = Patience.throughOutage(() -> cluster.admin().drainBroker(brokerId));
+                if (timeoutSeconds == null && drain.leadershipsLeft() + drain.inSyncLeft() < leftBefore) {
+                    patience.renew();
+                }
+                changed += drain.partitionsChanged();
+                String line = "draining: " + left(drain) + " of " + Amount.present(total, "partition") + " left";
+                progress.show(Math.max(0, total - left(drain)), total, "", left(drain) == shown ? null : line);
+            }
+        }
+        if (!drain.isComplete()) {
+            throw new CliFailure(
+                    "REQUEST_TIMED_OUT",
+                    "broker " + brokerId + " drains, but after " + seconds + " s"
+                            + (timeoutSeconds == null ? " without progress" : "") + " it still leads "
+                            + Amount.of(drain.leadershipsLeft(), "partition") + " and is in sync in "
+                            + drain.inSyncLeft()
+                            + ", as no other replica of these is in sync");
+        }
+
+        return result(drain, changed);
+    }
+
+    private Result result(BrokerDrain drain, int changed) {
+        return Result.of(json(drain, changed), out -> {
+            out.println("broker " + brokerId + " is drained: " + Amount.of(changed, "partition")
+                    + (changed == 1 ? " continues" : " continue")
+                    + " without it, it leads nothing and is in no ISR");
+            out.println("it stays drained until you restart it, or run: lograft broker undrain " + brokerId);
+        });
+    }
+
+    private record Drained(
+            int brokerId,
+            long brokerEpoch,
+            boolean drained,
+            int partitionsChanged,
+            int leadershipsLeft,
+            int inSyncLeft) {}
+
+    private static Drained json(BrokerDrain drain, int changed) {
+        return new Drained(
+                drain.brokerId(),
+                drain.brokerEpoch(),
+                drain.isComplete(),
+                changed,
+                drain.leadershipsLeft(),
+                drain.inSyncLeft());
+    }
+
+    private static int left(BrokerDrain drain) {
+        return Math.max(drain.leadershipsLeft(), drain.inSyncLeft());
+    }
+
+    /** {@code broker undrain}. */
+    @Command(
+            name = "undrain",
+            description = "Let a drained broker join ISRs and lead partitions again.",
+            footer = {"", "Example:", "  lograft broker undrain 2"})
+    static final class Undrain extends ClusterVerb {
+        @Parameters(paramLabel = "ID", description = "Id of the broker.")
+        private int brokerId;
+
+        @Override
+        protected Result run(CliContext context, Lograft cluster) {
+            cluster.admin().undrainBroker(brokerId);
+            record Undrained(int brokerId, boolean drained) {}
+            return Result.of(new Undrained(brokerId, false), "broker " + brokerId + " takes part again");
+        }
+    }
+}

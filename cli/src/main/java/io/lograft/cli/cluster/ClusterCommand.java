@@ -1,0 +1,171 @@
+package io.lograft.cli.cluster;
+
+import io.lograft.broker.report.BalanceFindings;
+import io.lograft.broker.report.ClusterHealth;
+import io.lograft.broker.report.ClusterJson;
+import io.lograft.broker.report.HealthReport;
+import io.lograft.broker.report.Json;
+import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.ClusterVerb;
+import io.lograft.cli.NounCommand;
+import io.lograft.cli.Result;
+import io.lograft.cli.Table;
+import io.lograft.cli.diagnostics.TopCommand;
+import io.lograft.cli.reassign.BalanceCommand;
+import io.lograft.cli.reassign.RebalanceCommand;
+import io.lograft.cli.remote.RestoreCommands;
+import io.lograft.client.ClusterDescription;
+import io.lograft.client.Lograft;
+import io.lograft.client.QuorumDescription;
+import io.lograft.model.Amount;
+import io.lograft.model.Problem;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import picocli.CommandLine.Command;
+
+/** {@code cluster …}: the cluster as a whole. */
+@Command(
+        name = "cluster",
+        description = "Describe the cluster, its health, events and load, even out that load, and restore it.",
+        subcommands = {
+            ClusterCommand.Describe.class,
+            ClusterCommand.Health.class,
+            EventsCommand.class,
+            TopCommand.class,
+            BalanceCommand.class,
+            RebalanceCommand.class,
+            RestoreCommands.BackUpCluster.class,
+            RestoreCommands.RestoreCluster.class
+        })
+public final class ClusterCommand extends NounCommand {
+
+    /** {@code cluster describe}. */
+    @Command(
+            name = "describe",
+            description = "Show brokers, controller, metadata version and the state of partitions.",
+            footer = {"", "Example:", "  lograft cluster describe"})
+    static final class Describe extends ClusterVerb {
+        @Override
+        protected Result run(CliContext context, Lograft cluster) {
+            ClusterDescription description = cluster.admin().describeCluster();
+            return Result.of(json(description), out -> {
+                out.println("cluster " + description.clusterId() + ", metadata version " + description.metadataVersion()
+                        + ", metadata index " + description.metadataIndex());
+                out.println("controller " + name(description.controllerId()) + ", voters "
+                        + Table.numbers(description.voters()));
+                out.println(Amount.of(description.topicCount(), "topic") + ", "
+                        + Amount.of(description.partitionCount(), "partition") + ": "
+                        + description.underReplicatedPartitions() + " under-replicated, "
+                        + description.offlinePartitions() + " offline, "
+                        + description.belowMinimumPartitions() + " below their minimum");
+                out.print(BrokerCommand.table(description));
+                BrokerCommand.noteEmptyBrokers(context, description);
+            });
+        }
+    }
+
+    /** {@code cluster health}. */
+    @Command(
+            name = "health",
+            description = "Exit with status 0 if the cluster is healthy, else 1.",
+            footer = {"", "Example:", "  lograft cluster health -b host1:7400"})
+    static final class Health extends ClusterVerb {
+        private record Verdict(
+                boolean healthy,
+                List<String> troubles,
+                @Json.Flat Described cluster,
+                List<Integer> silentVoters,
+                @Json.Flat ClusterDescription.Gaps gaps,
+                List<WrongClock> wrongClocks,
+                Map<Problem, Instant> sinceMs,
+                List<String> notes) {}
+
+        private record WrongClock(int brokerId, Duration aheadMs) {}
+
+        @Override
+        protected Result run(CliContext context, Lograft cluster) {
+            HealthReport report = HealthReport.ask(cluster.admin());
+            ClusterDescription description = report.cluster();
+            Optional<QuorumDescription> quorum = report.quorum();
+            List<String> troubles = report.plainTroubles(Instant.now());
+            List<String> notes = new ArrayList<>();
+            ClusterHealth.singleVoterNote(description).ifPresent(notes::add);
+            BalanceFindings.ask(cluster.admin(), description, "")
+                    .map(BalanceFindings::sentences)
+                    .ifPresent(notes::addAll);
+            if (context.security().isPresent()) {
+                notes.addAll(HealthReport.notes(cluster.admin()));
+            }
+            Verdict json = new Verdict(
+                    troubles.isEmpty(),
+                    troubles,
+                    json(description),
+                    quorum.map(ClusterHealth::silentVoters).orElse(List.of()),
+                    description.gaps(),
+                    quorum.map(Health::clocks).orElse(List.of()),
+                    new TreeMap<>(report.since()),
+                    notes);
+            return Result.of(json, out -> {
+                        if (troubles.isEmpty()) {
+                            out.println("healthy: "
+                                    + Amount.of(description.brokers().size(), "broker") + ", "
+                                    + Amount.of(description.partitionCount(), "partition"));
+                        }
+                        notes.forEach(note -> out.println("note: " + note));
+                    })
+                    .then(() -> {
+                        if (!troubles.isEmpty()) {
+                            throw new CliFailure("NOT_HEALTHY", String.join("; ", report.troubles(Instant.now())));
+                        }
+                    });
+        }
+
+        private static List<WrongClock> clocks(QuorumDescription quorum) {
+            return quorum.wrongClocks().stream()
+                    .map(clock -> new WrongClock(clock.brokerId(), clock.ahead()))
+                    .toList();
+        }
+    }
+
+    private record Described(
+            String clusterId,
+            int answeredBy,
+            int controllerId,
+            int metadataVersion,
+            long metadataIndex,
+            List<Integer> voters,
+            int topicCount,
+            int partitionCount,
+            int underReplicatedPartitions,
+            int offlinePartitions,
+            int belowMinimumPartitions,
+            ClusterDescription.Examples examples,
+            List<ClusterJson.Broker> brokers) {}
+
+    private static Described json(ClusterDescription cluster) {
+        return new Described(
+                cluster.clusterId(),
+                cluster.answeredBy(),
+                cluster.controllerId(),
+                cluster.metadataVersion(),
+                cluster.metadataIndex(),
+                cluster.voters(),
+                cluster.topicCount(),
+                cluster.partitionCount(),
+                cluster.underReplicatedPartitions(),
+                cluster.offlinePartitions(),
+                cluster.belowMinimumPartitions(),
+                cluster.examples(),
+                cluster.brokers().stream().map(ClusterJson::broker).toList());
+    }
+
+    private static String name(int controllerId) {
+        return controllerId < 0 ? "none" : Integer.toString(controllerId);
+    }
+}

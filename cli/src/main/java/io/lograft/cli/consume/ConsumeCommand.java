@@ -1,0 +1,222 @@
+package io.lograft.cli.consume;
+
+import io.lograft.cli.CliContext;
+import io.lograft.cli.ClusterVerb;
+import io.lograft.cli.PointInTime;
+import io.lograft.cli.Result;
+import io.lograft.client.Lograft;
+import io.lograft.client.LograftException;
+import io.lograft.client.OffsetReset;
+import io.lograft.client.TopicListing;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Isolation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code consume}: values to standard output, a line each. */
+@Command(
+        name = "consume",
+        description = "Print the records of a topic, or of several.",
+        footer = {"", "Example:", "  lograft consume orders:3 --from-beginning"})
+public final class ConsumeCommand extends ClusterVerb {
+    private static final long NO_LIMIT = -1;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Parameters(paramLabel = "TOPIC", arity = "0..*", description = "Topics to read.")
+    private List<String> topics = new ArrayList<>();
+
+    @Option(
+            names = "--topic",
+            paramLabel = "TOPIC",
+            hidden = true,
+            description = "A topic to read; the same as the argument.")
+    private List<String> namedTopics = new ArrayList<>();
+
+    @Option(
+            names = "--include",
+            paramLabel = "REGEX",
+            description = "Also read all existing topics whose whole name matches.")
+    private String include;
+
+    @ArgGroup
+    private Start start = new Start();
+
+    @Option(names = "--partition", paramLabel = "P", description = "Read this partition only.")
+    private Integer partition;
+
+    @Option(
+            names = "--group",
+            paramLabel = "G",
+            description = "Read as a member of this group, and commit the offsets of printed records.")
+    private String group;
+
+    @Option(names = "--no-commit", description = "Leave the offsets of the group as they are.")
+    private boolean isWithoutCommits;
+
+    @Option(
+            names = "--isolation",
+            paramLabel = "committed|uncommitted",
+            defaultValue = "committed",
+            description =
+                    "With uncommitted, also print the records of open and aborted transactions. Default: committed.")
+    private Isolation isolation;
+
+    @Option(
+            names = "--rack",
+            paramLabel = "R",
+            description =
+                    "Read from in-sync replicas with this broker.rack. Default: $LOGRAFT_RACK, or read from leaders.")
+    private String rack;
+
+    @Option(names = "--details", description = "In JSON, add timestampType and leaderEpoch to each record.")
+    private boolean isDetailed;
+
+    @Option(
+            names = "--max-messages",
+            paramLabel = "N",
+            defaultValue = "-1",
+            description = "Stop after this many records. Default: -1, no limit.")
+    private long maxMessages;
+
+    @Option(names = "--timeout-ms", paramLabel = "N", description = "Stop if no record arrives for this long.")
+    private Long timeoutMs;
+
+    @Option(
+            names = "--until-end",
+            description = "Stop after the records that are committed when the command starts. Begins at the oldest"
+                    + " record by default.")
+    private boolean isUntilEnd;
+
+    @Option(
+            names = "--format",
+            paramLabel = "F",
+            defaultValue = "%v",
+            description =
+                    "Text with %%t topic, %%p partition, %%o offset, %%k key, %%v value, %%T timestamp in milliseconds,"
+                            + " %%d timestamp as date and time, %%h headers. Default: %%v.")
+    private String format;
+
+    @Mixin
+    private DecodeOptions decode;
+
+    /** Where to begin: at one place at most. */
+    static final class Start {
+        @Option(names = "--from-beginning", description = "Begin at the oldest record. Default: read only new records.")
+        private boolean isFromBeginning;
+
+        @Option(
+                names = "--offset",
+                paramLabel = "N",
+                description = "Begin at this offset, or at earliest or latest. With -N, begin with the last N records"
+                        + " of each partition.")
+        private String offset;
+
+        @Option(names = "--last", paramLabel = "N", description = "Begin with the last N records of each partition.")
+        private Long last;
+
+        @Option(names = "--timestamp", paramLabel = "T", description = "Begin at this time: " + PointInTime.FORMS + ".")
+        private String timestamp;
+
+        /** Null where nothing was told. */
+        private StartOffset offset() {
+            if (isFromBeginning) {
+                return StartOffset.BEGINNING;
+            }
+            if (offset != null) {
+                return StartOffset.parse(offset);
+            }
+            if (last != null) {
+                return new StartOffset.Last(last);
+            }
+            return timestamp == null ? null : new StartOffset.Since(PointInTime.parse(timestamp));
+        }
+    }
+
+    @Override
+    protected Result run(CliContext context, Lograft cluster) {
+        topics.addAll(namedTopics);
+        if (include != null) {
+            addMatching(cluster, checked("--include", include, Pattern::compile));
+        }
+        RecordFormat recordFormat = checked("--format", format, RecordFormat::new);
+        StartOffset from = checked(start.timestamp == null ? "--offset" : "--timestamp", start, Start::offset);
+        check(!topics.isEmpty(), "a topic is missing");
+        check(topics.size() == 1 || partition == null, "--partition is for one topic");
+        check(start.last == null || start.last >= 0, "--last " + start.last + " is negative");
+        check(
+                maxMessages > 0 || maxMessages == NO_LIMIT,
+                "--max-messages " + maxMessages + " is neither positive nor -1, which means no limit");
+        topics.forEach(topic -> context.checkTopic(cluster, topic));
+        check(timeoutMs == null || timeoutMs > 0, "--timeout-ms " + timeoutMs + " is not positive");
+        Duration silenceMax = timeoutMs == null ? null : Duration.ofMillis(timeoutMs);
+        long limit = maxMessages == NO_LIMIT ? Long.MAX_VALUE : maxMessages;
+        String ownRack = rack == null ? context.environment().getOrDefault("LOGRAFT_RACK", "") : rack;
+        RecordDecoding decoding = decode.decoding(context, cluster);
+        try (RecordPrinter printer = new RecordPrinter(
+                context, recordFormat, isDetailed ? RecordJson::detailed : RecordJson::of, decoding, silenceMax)) {
+            if (group == null) {
+                StartOffset unlessTold = isUntilEnd ? StartOffset.BEGINNING : StartOffset.END;
+                PlainReading.Task task = new PlainReading.Task(
+                        topics, partition, from == null ? unlessTold : from, limit, isUntilEnd, isolation, ownRack);
+                new PlainReading(task, printer).run(cluster);
+            } else {
+                GroupReading.Task task = new GroupReading.Task(
+                        topics, limit, isUntilEnd, reset(from), !isWithoutCommits, isolation, ownRack);
+                new GroupReading(task, printer, context).run(cluster, group);
+            }
+        }
+        return Result.NONE;
+    }
+
+    private void addMatching(Lograft cluster, Pattern names) {
+        List<String> matching = cluster.admin().listTopics().stream()
+                .filter(topic ->
+                        !topic.isInternal() && names.matcher(topic.name()).matches())
+                .map(TopicListing::name)
+                .filter(name -> !topics.contains(name))
+                .toList();
+        if (matching.isEmpty() && topics.isEmpty()) {
+            throw new LograftException(ErrorCode.UNKNOWN_TOPIC, "no topic matches '" + names + "'");
+        }
+        topics.addAll(matching);
+    }
+
+    /** Where a group begins that has committed nothing. */
+    private OffsetReset reset(StartOffset from) {
+        check(
+                partition == null
+                        && (from == null || from instanceof StartOffset.Beginning || from instanceof StartOffset.End),
+                "--group decides which partitions are read and where; move it with 'group reset-offsets' instead of"
+                        + " --partition, --offset, --last and --timestamp");
+        return from instanceof StartOffset.Beginning || (from == null && isUntilEnd)
+                ? OffsetReset.EARLIEST
+                : OffsetReset.FROM_NOW_ON;
+    }
+
+    private void check(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new ParameterException(spec.commandLine(), otherwise);
+        }
+    }
+
+    private <T, R> R checked(String option, T value, Function<T, R> parser) {
+        try {
+            return parser.apply(value);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), option + ": " + e.getMessage(), e);
+        }
+    }
+}

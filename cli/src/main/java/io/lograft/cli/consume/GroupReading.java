@@ -1,0 +1,337 @@
+package io.lograft.cli.consume;
+
+import io.lograft.cli.CliContext;
+import io.lograft.client.Admin;
+import io.lograft.client.Consumer;
+import io.lograft.client.ConsumerOptions;
+import io.lograft.client.ConsumerRecord;
+import io.lograft.client.Lograft;
+import io.lograft.client.LograftException;
+import io.lograft.client.OffsetAndMetadata;
+import io.lograft.client.OffsetReset;
+import io.lograft.client.RebalanceListener;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Isolation;
+import io.lograft.model.TopicPartition;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Reads topics as a member of a group, and commits how far it printed, also where there was nothing to print: once a
+ * second, and when partitions or the whole command go. While the coordinator takes no commits, reading goes on. The end
+ * of the process by a signal is a way to leave: the group need not wait for the session timeout. One thread, but for
+ * the one that the signal starts.
+ */
+final class GroupReading {
+    private static final Duration POLL = Duration.ofMillis(200);
+    private static final long COMMIT_EVERY_MS = 1_000;
+    private static final Duration LEAVE_TIME = Duration.ofSeconds(5);
+    /** How long partitions that go wait for their commit, and the end of a command after a signal. */
+    private static final long SHORT_MS = 4_000;
+    /** How long the last commit is tried: as long as a coordinator may need to be replaced, and more. */
+    private static final long PATIENT_MS = 60_000;
+
+    /**
+     * The topics to read, and when to stop.
+     *
+     * @param isUntilEnd stop at the ends found at the start
+     * @param reset where to begin without committed offsets
+     * @param commits false to leave the group's offsets as they are
+     */
+    record Task(
+            List<String> topics,
+            long maxMessages,
+            boolean isUntilEnd,
+            OffsetReset reset,
+            boolean commits,
+            Isolation isolation,
+            String rack) {}
+
+    private final Task task;
+    private final RecordPrinter printer;
+    private final CliContext context;
+    private final Map<TopicPartition, Long> ends = new HashMap<>();
+    private volatile boolean isEnding;
+    private String group;
+    private Consumer consumer;
+    private Map<TopicPartition, OffsetAndMetadata> committed = Map.of();
+    /** Under way; null while none is. */
+    private Commit commit;
+
+    private long commitDueMs;
+    private boolean isTroubleTold;
+    /** The last printed records are committed, or reached no reader. */
+    private boolean isOver;
+
+    private record Commit(Map<TopicPartition, OffsetAndMetadata> offsets, CompletableFuture<Void> outcome) {}
+
+    GroupReading(Task task, RecordPrinter printer, CliContext context) {
+        this.task = task;
+        this.printer = printer;
+        this.context = context;
+    }
+
+    /** Reads until the limit, the end or a signal. */
+    void run(Lograft cluster, String ofGroup) {
+        group = ofGroup;
+        ConsumerOptions options = ConsumerOptions.builder()
+                .offsetReset(task.commits() ? task.reset() : OffsetReset.ERROR)
+                .autoCommit(Duration.ZERO)
+                .clientId("lograft consume")
+                .isolation(task.isolation())
+                .rack(task.rack())
+                .build();
+        context.end()
+                .onSignal(
+                        () -> isEnding = true,
+                        LEAVE_TIME,
+                        () -> context.err()
+                                .println("note: ended without leaving the group, which took more than "
+                                        + LEAVE_TIME.toSeconds() + " s"));
+        try (Consumer member = cluster.consumer(group, options)) {
+            consumer = member;
+            findEnds();
+            commitDueMs = nowMs() + COMMIT_EVERY_MS;
+            member.subscribe(
+                    task.topics(), task.commits() ? new CommitsWhatGoes() : new StartsWithoutCommit(cluster.admin()));
+            boolean isRead = read() && printer.isReadToTheEnd();
+            isOver = true;
+            if (isRead && task.commits()) {
+                commitLast();
+            }
+        } finally {
+            isOver = true;
+        }
+    }
+
+    private static long nowMs() {
+        return System.nanoTime() / 1_000_000;
+    }
+
+    /** False once the output has no reader. */
+    private boolean read() {
+        long left = task.maxMessages();
+        while (left > 0
+                && printer.isAwaitingMore()
+                && !isEnding
+                && !Thread.currentThread().isInterrupted()
+                && !isAtEnd()) {
+            if (!printer.isRead()) {
+                return false;
+            }
+            commitIfDue();
+            List<ConsumerRecord> polled = consumer.poll(POLL);
+            List<ConsumerRecord> records =
+                    polled.stream().filter(this::isWanted).limit(left).toList();
+            if (!printer.print(records)) {
+                return false;
+            }
+            left -= records.size();
+            if (records.size() < polled.size()) {
+                giveBack(polled, new HashSet<>(records));
+            }
+        }
+        return true;
+    }
+
+    private boolean isWanted(ConsumerRecord record) {
+        return !task.isUntilEnd() || record.offset() < ends.getOrDefault(record.topicPartition(), 0L);
+    }
+
+    /** Records polled but not printed must not be committed; the member goes no further there. */
+    private void giveBack(List<ConsumerRecord> polled, Set<ConsumerRecord> printed) {
+        Map<TopicPartition, Long> first = new HashMap<>();
+        for (ConsumerRecord record : polled) {
+            if (!printed.contains(record)) {
+                first.putIfAbsent(record.topicPartition(), record.offset());
+            }
+        }
+        consumer.pause(first.keySet());
+        first.forEach(consumer::seek);
+    }
+
+    // ---- the end
+
+    private void findEnds() {
+        if (task.isUntilEnd()) {
+            Set<TopicPartition> partitions = new HashSet<>();
+            task.topics().forEach(topic -> partitions.addAll(consumer.partitionsOf(topic)));
+            ends.putAll(consumer.endOffsets(partitions));
+        }
+    }
+
+    /** At the end of all topics, be it by this member or by another one, whose commits tell. */
+    private boolean isAtEnd() {
+        if (!task.isUntilEnd()) {
+            return false;
+        }
+        Set<TopicPartition> assigned = consumer.assignment();
+        Map<TopicPartition, OffsetAndMetadata> positions = consumer.positions();
+        Set<TopicPartition> elsewhere = new HashSet<>();
+        for (Map.Entry<TopicPartition, Long> end : ends.entrySet()) {
+            OffsetAndMetadata position = positions.get(end.getKey());
+            if (end.getValue() == 0) {
+                continue;
+            }
+            if (!assigned.contains(end.getKey())) {
+                elsewhere.add(end.getKey());
+            } else if (position == null || position.offset() < end.getValue()) {
+                return false;
+            }
+        }
+        return elsewhere.isEmpty() || isReadElsewhere(elsewhere);
+    }
+
+    private boolean isReadElsewhere(Set<TopicPartition> partitions) {
+        commitDueMs = nowMs(); // Members that wait for the end, too, see by it that this one is done.
+        commitIfDue();
+        try {
+            Map<TopicPartition, OffsetAndMetadata> offsets = consumer.committed(partitions);
+            Set<TopicPartition> open = new HashSet<>(partitions);
+            open.removeIf(partition -> {
+                OffsetAndMetadata offset = offsets.get(partition);
+                return offset == null ? task.reset() != OffsetReset.EARLIEST : offset.offset() >= ends.get(partition);
+            });
+            // Where nothing is left, there is nothing to read, and maybe no commit.
+            return open.isEmpty()
+                    || consumer.beginningOffsets(open).entrySet().stream()
+                            .allMatch(start -> start.getValue() >= ends.get(start.getKey()));
+        } catch (LograftException e) {
+            if (!e.code().isRetriable()) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    // ---- commits
+
+    private void commitIfDue() {
+        if (commit != null && commit.outcome().isDone()) {
+            Commit ended = commit;
+            commit = null;
+            LograftException failure = failureOf(ended.outcome());
+            if (failure == null) {
+                committed = ended.offsets();
+                isTroubleTold = false;
+            } else if (isLasting(failure.code())) {
+                throw failure;
+            } else if (!isTroubleTold) {
+                isTroubleTold = true;
+                context.err()
+                        .println("note: group '" + group + "' accepts no commits now, retrying: "
+                                + failure.getMessage());
+            }
+        }
+        if (task.commits() && commit == null && nowMs() >= commitDueMs) {
+            commitDueMs = nowMs() + COMMIT_EVERY_MS;
+            Map<TopicPartition, OffsetAndMetadata> positions = consumer.positions();
+            if (!positions.isEmpty() && !positions.equals(committed)) {
+                commit = new Commit(positions, consumer.commitAsync(positions));
+            }
+        }
+    }
+
+    /**
+     * An unknown member or an old generation is no lasting failure: the group resolves both by taking partitions away.
+     */
+    private static boolean isLasting(ErrorCode code) {
+        return !code.isRetriable() && code != ErrorCode.UNKNOWN_MEMBER && code != ErrorCode.ILLEGAL_GENERATION;
+    }
+
+    /** Null where all is well. */
+    private static LograftException failureOf(CompletableFuture<Void> outcome) {
+        try {
+            outcome.join();
+            return null;
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof LograftException failure) {
+                return failure;
+            }
+            if (e.getCause() instanceof TimeoutException) {
+                return new LograftException(ErrorCode.REQUEST_TIMED_OUT, "the coordinator has not answered yet");
+            }
+            throw e;
+        }
+    }
+
+    /** Commits the printed offsets, with retries until the timeout; returns the failure, or null. */
+    private LograftException commitWithin(Map<TopicPartition, OffsetAndMetadata> offsets, long timeoutMs) {
+        long deadlineMs = nowMs() + timeoutMs;
+        LograftException failure = null;
+        do {
+            long leftMs = Math.max(1, deadlineMs - nowMs());
+            failure = failureOf(consumer.commitAsync(offsets).orTimeout(leftMs, TimeUnit.MILLISECONDS));
+        } while (failure != null && failure.code().isRetriable() && nowMs() < deadlineMs);
+        return failure;
+    }
+
+    private void commitLast() {
+        Map<TopicPartition, OffsetAndMetadata> offsets = consumer.positions();
+        if (offsets.isEmpty() || offsets.equals(committed)) {
+            return;
+        }
+        LograftException failure = commitWithin(offsets, isEnding ? SHORT_MS : PATIENT_MS);
+        if (failure != null) {
+            throw new LograftException(
+                    failure.code(),
+                    "what was printed last is not committed, so group '" + group + "' will print it again: "
+                            + failure.reason());
+        }
+    }
+
+    /** Finds the positions itself, since a consumer that resets an offset also commits it. */
+    private final class StartsWithoutCommit implements RebalanceListener {
+        private final Admin admin;
+
+        StartsWithoutCommit(Admin admin) {
+            this.admin = admin;
+        }
+
+        @Override
+        public void onAssigned(Set<TopicPartition> partitions) {
+            Map<TopicPartition, OffsetAndMetadata> offsets = consumer.committed(partitions);
+            Map<TopicPartition, Long> starts = consumer.beginningOffsets(partitions);
+            Map<TopicPartition, Long> highWatermarks = admin.endOffsets(partitions, Isolation.UNCOMMITTED);
+            consumer.endOffsets(partitions).forEach((partition, end) -> {
+                long start = starts.get(partition);
+                long fallback = task.reset() == OffsetReset.EARLIEST ? start : end;
+                long wanted =
+                        offsets.containsKey(partition) ? offsets.get(partition).offset() : fallback;
+                consumer.seek(partition, Math.max(start, Math.min(wanted, highWatermarks.get(partition))));
+            });
+        }
+    }
+
+    private final class CommitsWhatGoes implements RebalanceListener {
+        @Override
+        public void onRevoked(Set<TopicPartition> partitions) {
+            if (isOver || !printer.isRead()) {
+                return;
+            }
+            Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>(consumer.positions());
+            offsets.keySet().retainAll(partitions);
+            LograftException failure = commitWithin(offsets, SHORT_MS);
+            if (failure != null) {
+                context.err()
+                        .println("note: what was printed last of " + partitions
+                                + " is not committed, so another member may print it, too: " + failure.getMessage());
+            }
+        }
+
+        @Override
+        public void onLost(Set<TopicPartition> partitions) {
+            context.err()
+                    .println("note: this member's session timed out, and the group revoked its partitions; what"
+                            + " was printed last of " + partitions + " may be printed by another member, too");
+        }
+    }
+}

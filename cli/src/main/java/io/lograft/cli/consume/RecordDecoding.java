@@ -1,0 +1,109 @@
+package io.lograft.cli.consume;
+
+import io.lograft.broker.report.Json;
+import io.lograft.broker.schema.DecodedPart;
+import io.lograft.broker.schema.RecordDecoder;
+import io.lograft.broker.schema.format.RecordPart;
+import io.lograft.broker.schema.format.SchemaFormat;
+import io.lograft.client.ConsumerRecord;
+import io.lograft.client.LograftException;
+import io.lograft.model.ErrorCode;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * Decodes what {@code consume} prints.
+ *
+ * <p>A part that does not fit its schema is printed as it is, with a warning. A failure of the registry ends the
+ * command, so that a group does not commit records that were never decoded.
+ */
+final class RecordDecoding {
+    private static final int WARNINGS_MAX = 10;
+
+    /** Null without {@code --decode}. */
+    private final RecordDecoder decoder;
+
+    private final PrintStream warnings;
+    private long undecodedCount;
+
+    private RecordDecoding(RecordDecoder decoder, PrintStream warnings) {
+        this.decoder = decoder;
+        this.warnings = warnings;
+    }
+
+    static RecordDecoding none() {
+        return new RecordDecoding(null, null);
+    }
+
+    static RecordDecoding by(RecordDecoder decoder, PrintStream warnings) {
+        return new RecordDecoding(decoder, warnings);
+    }
+
+    /** The part's JSON, or else its bytes. Null gives no bytes. */
+    byte[] text(RecordPart part, ConsumerRecord record) {
+        if (decoder != null && decode(part, record) instanceof DecodedPart.Decoded decoded) {
+            return decoded.json().getBytes(StandardCharsets.UTF_8);
+        }
+        byte[] bytes = part == RecordPart.KEY ? record.key() : record.value();
+        return bytes == null ? new byte[0] : bytes;
+    }
+
+    /** A record's JSON with what its schemas make of it. The fields with its bytes stay. */
+    Record addTo(RecordJson json, ConsumerRecord record) {
+        if (decoder == null) {
+            return json;
+        }
+        Reading key = Reading.of(decode(RecordPart.KEY, record));
+        Reading value = Reading.of(decode(RecordPart.VALUE, record));
+        return new DecodedJson(json, key.json, key.schema, key.error, value.json, value.schema, value.error);
+    }
+
+    private record DecodedJson(
+            @Json.Flat RecordJson bytes,
+            @Json.IfPresent Optional<Json.Verbatim> keyDecoded,
+            @Json.IfPresent Optional<Schema> keySchema,
+            @Json.IfPresent Optional<String> keyDecodeError,
+            @Json.IfPresent Optional<Json.Verbatim> valueDecoded,
+            @Json.IfPresent Optional<Schema> valueSchema,
+            @Json.IfPresent Optional<String> valueDecodeError) {}
+
+    private record Schema(String id, SchemaFormat format, String type) {}
+
+    /** What became of a key or a value. */
+    private record Reading(Optional<Json.Verbatim> json, Optional<Schema> schema, Optional<String> error) {
+        static Reading of(DecodedPart part) {
+            return switch (part) {
+                case DecodedPart.Decoded decoded ->
+                    new Reading(
+                            Optional.of(new Json.Verbatim(decoded.json())),
+                            Optional.of(new Schema(decoded.schemaId(), decoded.format(), decoded.typeName())),
+                            Optional.empty());
+                case DecodedPart.Undecoded why ->
+                    new Reading(Optional.empty(), Optional.empty(), Optional.of(why.reason()));
+                case DecodedPart.Plain _ -> new Reading(Optional.empty(), Optional.empty(), Optional.empty());
+            };
+        }
+    }
+
+    private DecodedPart decode(RecordPart part, ConsumerRecord record) {
+        DecodedPart result = part == RecordPart.KEY ? decoder.key(record) : decoder.value(record);
+        if (result instanceof DecodedPart.Undecoded undecoded) {
+            String message = "the " + name(part) + " at offset " + record.offset() + " of " + record.topicPartition()
+                    + " is not decoded: " + undecoded.reason().replaceAll("\\p{Cc}", "?");
+            if (undecoded.isRegistryFailure()) {
+                throw new LograftException(ErrorCode.UNAVAILABLE, message);
+            }
+            if (++undecodedCount <= WARNINGS_MAX) {
+                warnings.println("warning: " + message
+                        + (undecodedCount == WARNINGS_MAX ? " (further warnings are left out)" : ""));
+            }
+        }
+        return result;
+    }
+
+    private static String name(RecordPart part) {
+        return part.name().toLowerCase(Locale.ROOT);
+    }
+}

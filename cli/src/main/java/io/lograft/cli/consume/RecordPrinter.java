@@ -1,0 +1,103 @@
+package io.lograft.cli.consume;
+
+import io.lograft.broker.report.Json;
+import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
+import io.lograft.client.ConsumerRecord;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+
+/** Prints records, and knows whether the output has a reader. */
+final class RecordPrinter implements AutoCloseable {
+    /** Long enough for a reader that has seen enough to end, once it has got its lines. */
+    private static final long LAST_LOOK_MS = 50;
+
+    private final CliContext context;
+    private final RecordFormat format;
+    private final Function<ConsumerRecord, RecordJson> json;
+    private final RecordDecoding decoding;
+    private final OutputWatch watch = new OutputWatch();
+    private final ByteArrayOutputStream lines = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+    private final Duration silenceMax;
+    /** Null until the first one is awaited. */
+    private Long lastRecordNs;
+
+    private boolean isRead = true;
+
+    /**
+     * Creates a printer.
+     *
+     * @param silenceMax how long the next record is waited for; null: for ever
+     */
+    RecordPrinter(
+            CliContext context,
+            RecordFormat format,
+            Function<ConsumerRecord, RecordJson> json,
+            RecordDecoding decoding,
+            Duration silenceMax) {
+        this.decoding = decoding;
+        this.json = json;
+        this.context = context;
+        this.format = format;
+        this.silenceMax = silenceMax;
+    }
+
+    /** False once no record has come for too long. */
+    boolean isAwaitingMore() {
+        long nowNs = System.nanoTime();
+        lastRecordNs = lastRecordNs == null ? nowNs : lastRecordNs;
+        return silenceMax == null || nowNs - lastRecordNs < silenceMax.toNanos();
+    }
+
+    /** False once the output has no reader. Throws {@link CliFailure} where they cannot be written. */
+    boolean print(List<ConsumerRecord> records) {
+        isRead = false; // also if this throws: unwritten records must not be committed
+        try {
+            records.forEach(this::add);
+        } finally {
+            // A record that the format refuses must not hide those before it.
+            context.out().write(lines.toByteArray(), 0, lines.size());
+            lines.reset();
+        }
+        isRead = context.out().deliver();
+        if (!records.isEmpty()) {
+            // Silence counts from here: the reader of the output may have taken long.
+            lastRecordNs = System.nanoTime();
+        }
+        return isRead;
+    }
+
+    private void add(ConsumerRecord record) {
+        if (context.tool().records().isPresent()) {
+            lines.writeBytes(context.tool().records().get().apply(record));
+        } else if (context.isJson()) {
+            Record fields = decoding.addTo(json.apply(record), record);
+            lines.writeBytes(Json.write(fields).getBytes(StandardCharsets.UTF_8));
+            lines.write('\n');
+        } else {
+            // Decoding may fail, which must not leave half a line.
+            line.reset();
+            format.print(record, decoding, line);
+            lines.writeBytes(line.toByteArray());
+        }
+    }
+
+    /** False if the last printed records reached no reader. */
+    boolean isRead() {
+        return isRead && !watch.isReaderGone();
+    }
+
+    /** The same at the end, when a reader may have got its last line just now. */
+    boolean isReadToTheEnd() {
+        return isRead && !watch.isReaderGoneWithin(LAST_LOOK_MS);
+    }
+
+    @Override
+    public void close() {
+        watch.close();
+    }
+}

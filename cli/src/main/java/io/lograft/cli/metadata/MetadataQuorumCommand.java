@@ -1,0 +1,138 @@
+package io.lograft.cli.metadata;
+
+import io.lograft.cli.CliContext;
+import io.lograft.cli.ClusterVerb;
+import io.lograft.cli.NounCommand;
+import io.lograft.cli.Result;
+import io.lograft.cli.Table;
+import io.lograft.client.Lograft;
+import io.lograft.client.QuorumDescription;
+import io.lograft.client.TopicListing;
+import io.lograft.model.InternalTopic;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+/** {@code metadata …}: the Raft group that holds the cluster's metadata. */
+@Command(
+        name = "metadata",
+        description = "Show, change, back up and restore the metadata quorum.",
+        subcommands = {
+            MetadataQuorumCommand.Status.class,
+            VoterCommands.TransferLeader.class,
+            VoterCommands.AddVoter.class,
+            VoterCommands.RemoveVoter.class,
+            VoterCommands.ReplaceVoter.class,
+            MetadataQuorumCommand.Upgrade.class,
+            BackupCommands.Save.class,
+            BackupCommands.Restore.class,
+            BackupCommands.Recover.class,
+            BackupCommands.Resume.class
+        })
+public final class MetadataQuorumCommand extends NounCommand {
+
+    /** {@code metadata status}. */
+    @Command(
+            name = "status",
+            description = "Show leader, term, indexes, and each voter's progress.",
+            footer = {"", "Example:", "  lograft metadata status"})
+    static final class Status extends ClusterVerb {
+        private record Quorum(
+                int leaderId, long term, long commitIndex, long appliedIndex, long snapshotIndex, List<Voter> voters) {}
+
+        private record Voter(
+                int brokerId,
+                String address,
+                long matchIndex,
+                long lag,
+                long silentMs,
+                boolean stalled,
+                String directoryId,
+                boolean hasNewDirectory) {}
+
+        @Override
+        protected Result run(CliContext context, Lograft cluster) {
+            QuorumDescription quorum = cluster.admin().describeQuorum();
+            return Result.of(
+                    new Quorum(
+                            quorum.leaderId(),
+                            quorum.term(),
+                            quorum.commitIndex(),
+                            quorum.appliedIndex(),
+                            quorum.snapshotIndex(),
+                            quorum.voters().stream().map(Status::json).toList()),
+                    out -> {
+                        out.println("leader " + (quorum.leaderId() < 0 ? "none" : quorum.leaderId()) + ", term "
+                                + quorum.term() + ", committed " + quorum.commitIndex() + ", applied "
+                                + quorum.appliedIndex()
+                                + ", snapshot " + quorum.snapshotIndex());
+                        Table table =
+                                new Table("VOTER", "ADDRESS", "ROLE", "MATCH", "LAG", "HEARD-MS", "STATE", "DIRECTORY");
+                        for (QuorumDescription.Voter voter : quorum.voters()) {
+                            table.row(
+                                    voter.brokerId(),
+                                    voter.address(),
+                                    voter.brokerId() == quorum.leaderId() ? "leader" : "follower",
+                                    numberOrNothing(voter.matchIndex()),
+                                    voter.matchIndex() < 0 ? "-" : voter.lag(),
+                                    numberOrNothing(voter.silentMs()),
+                                    quorum.leaderId() < 0 ? "unknown" : state(voter),
+                                    voter.directoryId());
+                        }
+                        out.print(table);
+                    });
+        }
+
+        private static Voter json(QuorumDescription.Voter voter) {
+            return new Voter(
+                    voter.brokerId(),
+                    voter.address(),
+                    voter.matchIndex(),
+                    voter.lag(),
+                    voter.silentMs(),
+                    voter.isStalled(),
+                    voter.directoryId(),
+                    voter.hasNewDirectory());
+        }
+
+        private static Object numberOrNothing(long number) {
+            return number < 0 ? "-" : number;
+        }
+
+        private static String state(QuorumDescription.Voter voter) {
+            if (voter.isStalled()) {
+                return "stalled";
+            }
+            if (voter.hasNewDirectory()) {
+                return "new directory";
+            }
+            return voter.isSilent() ? "silent" : "ok";
+        }
+    }
+
+    /** {@code metadata upgrade}. */
+    @Command(
+            name = "upgrade",
+            description = {
+                "Raise the metadata version, once all brokers run the new version. This enables its new features.",
+                "You cannot downgrade brokers afterwards."
+            },
+            footer = {"", "Example:", "  lograft metadata upgrade"})
+    static final class Upgrade extends ClusterVerb {
+        @Override
+        protected Result run(CliContext context, Lograft cluster) {
+            int version = cluster.admin().operations().upgradeMetadata();
+            record Upgraded(int metadataVersion) {}
+            return Result.of(new Upgraded(version), "the metadata version is " + version)
+                    .then(() -> warnOfTakenNames(context, cluster));
+        }
+
+        private static void warnOfTakenNames(CliContext context, Lograft cluster) {
+            for (TopicListing topic : cluster.admin().listTopics()) {
+                InternalTopic.named(topic.name())
+                        .filter(reserved -> InternalTopic.of(topic.name(), topic.isInternal())
+                                .isEmpty())
+                        .ifPresent(reserved -> context.err().println("warning: " + reserved.nameTaken()));
+            }
+        }
+    }
+}

@@ -1,0 +1,280 @@
+package io.lograft.cli.produce;
+
+import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.ClusterVerb;
+import io.lograft.cli.LineReader;
+import io.lograft.cli.Result;
+import io.lograft.cli.SavedText;
+import io.lograft.cli.Terminal;
+import io.lograft.cli.TimeSpan;
+import io.lograft.client.Acks;
+import io.lograft.client.Lograft;
+import io.lograft.client.LograftException;
+import io.lograft.client.Producer;
+import io.lograft.client.ProducerOptions;
+import io.lograft.client.ProducerRecord;
+import io.lograft.model.Amount;
+import io.lograft.record.Compression;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * {@code produce}: a record a line from standard input. Stops reading at the first record that is not acknowledged and
+ * at a signal, and waits for all that it has read in any case. Its final message tells where to resume.
+ */
+@Command(
+        name = "produce",
+        description = "Write a record for each line of standard input.",
+        footer = {
+            "",
+            "Examples:",
+            "  lograft produce orders < orders.txt",
+            "  lograft produce orders --key-separator '\\t' --compression zstd < keys-and-values.tsv",
+            "  lograft produce orders --schema orders-value < orders.jsonl",
+            "  echo 'order-7:NULL' | lograft produce state --key-separator : --null-marker NULL",
+            "  lograft consume orders --from-beginning --until-end -o json | lograft produce copy --input json"
+        })
+public final class ProduceCommand extends ClusterVerb {
+    /** How long a signal waits for acknowledgements; a person who pressed Ctrl-C wants an end. */
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    @Parameters(paramLabel = "TOPIC", description = "Topic to write to.")
+    private String topic;
+
+    @Option(
+            names = "--key-separator",
+            paramLabel = "S",
+            description = "The text between key and value. Write \\t for a tab. A line without it has no key."
+                    + " Default: no keys.")
+    private String keySeparator;
+
+    @Option(names = "--strict", description = "Stop at a line that lacks a separator. Default: write it as a value.")
+    private boolean isStrict;
+
+    @ArgGroup(exclusive = false)
+    private LineHeaders lineHeaders;
+
+    @Option(
+            names = "--null-marker",
+            paramLabel = "TEXT",
+            description =
+                    "A key or value that is this text is null. A null value deletes its key from a compacted topic.")
+    private String nullMarker;
+
+    @Option(
+            names = "--input",
+            paramLabel = "text|json",
+            defaultValue = "text",
+            description = "What a line holds: text, or a record as 'consume --output json' prints it. Default: text.")
+    private RecordLines.Form input;
+
+    @Option(names = "--partition", paramLabel = "P", description = "Write to this partition only.")
+    private Integer partition;
+
+    @Option(names = "--header", paramLabel = "K=V", description = "A header of every record; may be repeated.")
+    private List<String> headers = new ArrayList<>();
+
+    @Option(
+            names = "--delay",
+            paramLabel = "TIME",
+            converter = TimeSpan.class,
+            description = "Queues deliver each record only after this time, such as 10m. Consumers see it at once.")
+    private Duration delay;
+
+    @Option(names = "--acks", paramLabel = "all|leader|none", defaultValue = "all", description = "Default: all.")
+    private Acks acks;
+
+    @Option(
+            names = "--compression",
+            paramLabel = "none|gzip|snappy|lz4|zstd",
+            defaultValue = "none",
+            description = "Default: none.")
+    private Compression compression;
+
+    @Option(
+            names = "--delivery-timeout",
+            paramLabel = "SECONDS",
+            defaultValue = "120",
+            description = "Fail a record if it is not acknowledged within this time. Default: 120.")
+    private int deliveryTimeoutSeconds;
+
+    @Mixin
+    private EncodeOptions encode;
+
+    @Spec
+    private CommandSpec spec;
+
+    private final AtomicLong acknowledged = new AtomicLong();
+    private final AtomicLong failed = new AtomicLong();
+    private final AtomicReference<Refusal> firstRefusal = new AtomicReference<>();
+
+    /** A line whose record was not acknowledged. */
+    private record Refusal(long line, LograftException why) {
+        private static Refusal first(Refusal one, Refusal other) {
+            return one == null || other.line < one.line ? other : one;
+        }
+    }
+
+    @Override
+    protected Result run(CliContext context, Lograft cluster) {
+        RecordLines records = new RecordLines(topic, lineOptions());
+        ProducerOptions options = producerOptions();
+        context.checkTopic(cluster, topic);
+        if (partition != null) {
+            CliContext.partition(topic, partition);
+        }
+        if (delay != null) {
+            DelayCheck.check(cluster.admin(), topic, delay, context.err());
+        }
+        UnaryOperator<ProducerRecord> encoding = encode.encoding(cluster);
+        StoppableInput stdin = new StoppableInput(System.in);
+        LineReader lines = new LineReader(new SavedText(stdin), stdin::isStopped);
+        CliFailure unreadable = null;
+        if (Terminal.isTyped()) {
+            context.err().println("Each line that you type becomes a record; Ctrl-D ends.");
+        }
+        try (Producer producer = cluster.producer(options);
+                StallNotices waiting = new StallNotices(producer, context.err())) {
+            waiting.checkEvery(StallNotices.QUIET);
+            context.end().onSignal(stdin::stop, PATIENCE, () -> producer.close(Duration.ZERO));
+            do {
+                sendLines(producer, lines, line -> records.record(line).map(encoding));
+                producer.flush();
+            } while (stdin.hasMore() && firstRefusal.get() == null);
+        } catch (IOException e) {
+            unreadable = new CliFailure("INPUT", "standard input cannot be read: " + e.getMessage());
+        } catch (IllegalArgumentException e) {
+            unreadable = new CliFailure("INPUT", "line " + lines.count() + ": " + e.getMessage());
+        }
+        print(context, lines, records);
+        if (stdin.isStopped()) {
+            context.err().println("note: ended by a signal" + cutOff(lines));
+        }
+        Refusal refusal = firstRefusal.get();
+        if (refusal != null) {
+            throw failure(refusal, lines.count());
+        }
+        if (unreadable != null) {
+            throw unreadable;
+        }
+        return Result.NONE;
+    }
+
+    private RecordLines.Options lineOptions() {
+        headers.stream().filter(header -> header.indexOf('=') < 1).findFirst().ifPresent(header -> {
+            throw new ParameterException(spec.commandLine(), "--header '" + header + "' is not K=V");
+        });
+        if (keySeparator != null && keySeparator.isEmpty()) {
+            throw new ParameterException(
+                    spec.commandLine(), "--key-separator is empty; leave it out for records without keys");
+        }
+        if (keySeparator != null && input == RecordLines.Form.JSON) {
+            throw new ParameterException(
+                    spec.commandLine(), "--key-separator is for --input text; in JSON the key has a field of its own");
+        }
+        if (lineHeaders != null && input == RecordLines.Form.JSON) {
+            throw new ParameterException(
+                    spec.commandLine(), "--headers-delimiter is for --input text; JSON has \"headers\"");
+        }
+        if (lineHeaders != null && lineHeaders.delimiter().isEmpty()) {
+            throw new ParameterException(spec.commandLine(), "--headers-delimiter is empty");
+        }
+        String separator = keySeparator == null ? null : keySeparator.replace("\\t", "\t");
+        return new RecordLines.Options(input, separator, nullMarker, headers, partition, lineHeaders, isStrict);
+    }
+
+    private ProducerOptions producerOptions() {
+        if (deliveryTimeoutSeconds <= 0) {
+            throw new ParameterException(
+                    spec.commandLine(), "--delivery-timeout must be at least 1 second, not " + deliveryTimeoutSeconds);
+        }
+        return ProducerOptions.builder()
+                .acks(acks)
+                .compression(compression)
+                .deliveryTimeout(Duration.ofSeconds(deliveryTimeoutSeconds))
+                .build();
+    }
+
+    private void sendLines(Producer producer, LineReader lines, Function<byte[], Optional<ProducerRecord>> records)
+            throws IOException {
+        while (firstRefusal.get() == null) {
+            byte[] line = lines.next();
+            if (line == null) {
+                return;
+            }
+            long number = lines.count();
+            records.apply(line).ifPresent(record -> send(producer, record, number));
+        }
+    }
+
+    private void send(Producer producer, ProducerRecord record, long lineNumber) {
+        producer.send(delay == null ? record : record.deliverAfter(delay), (written, failure) -> {
+            if (failure == null) {
+                acknowledged.incrementAndGet();
+            } else {
+                failed.incrementAndGet();
+                firstRefusal.accumulateAndGet(new Refusal(lineNumber, failure), Refusal::first);
+            }
+        });
+    }
+
+    private record Produced(
+            String topic, long acknowledged, long failed, long linesRead, Optional<Long> firstFailedLine) {}
+
+    private void print(CliContext context, LineReader lines, RecordLines records) {
+        Optional<Long> failedLine = Optional.ofNullable(firstRefusal.get()).map(Refusal::line);
+        context.print(Result.onlyAsDocument(
+                new Produced(topic, acknowledged.get(), failed.get(), lines.count(), failedLine)));
+        context.err()
+                .println(Amount.of(acknowledged.get(), "record") + " written to " + topic
+                        + (acks == Acks.NONE ? ", not acknowledged" : ""));
+        if (records.withoutKey() > 0) {
+            context.err()
+                    .println("note: " + records.withoutKey() + " of " + Amount.of(lines.count(), "line")
+                            + " had no separator and no key");
+        }
+        if (!records.ignoredFields().isEmpty()) {
+            context.err().println("note: unknown fields were ignored: " + String.join(", ", records.ignoredFields()));
+        }
+        noteReturns(context, lines, records);
+    }
+
+    private static void noteReturns(CliContext context, LineReader lines, RecordLines records) {
+        if (lines.count() == 1 && records.returnsInFirst() > 0) {
+            context.err()
+                    .println("note: the one line has " + Amount.of(records.returnsInFirst(), "carriage return")
+                            + " in it; if those are line endings, convert them: tr '\\r' '\\n'");
+        }
+    }
+
+    private static String cutOff(LineReader lines) {
+        return " after line " + lines.count()
+                + (lines.restBytes() == 0
+                        ? ""
+                        : "; of the next line " + Amount.past(lines.restBytes(), "byte") + " read and not written");
+    }
+
+    private CliFailure failure(Refusal refusal, long linesRead) {
+        String which = failed.get() == 1 ? ", line " : ", the first of them line ";
+        return new CliFailure(
+                refusal.why.code().name(),
+                Amount.past(failed.get(), "record") + " not acknowledged" + which + refusal.line + ": "
+                        + refusal.why.reason() + "; the last line that was read is " + linesRead);
+    }
+}

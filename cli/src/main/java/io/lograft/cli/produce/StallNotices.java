@@ -1,0 +1,80 @@
+package io.lograft.cli.produce;
+
+import io.lograft.client.LograftException;
+import io.lograft.client.Producer;
+import io.lograft.model.Amount;
+import io.lograft.model.TopicPartition;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Says what a producer waits for once nothing was acknowledged for a while, so that the command is not silent while it
+ * retries. Each reason is printed once. Works on a thread of its own.
+ */
+final class StallNotices implements AutoCloseable {
+    /** Long enough that a change of leader passes without a notice. */
+    static final Duration QUIET = Duration.ofSeconds(1);
+
+    private static final int QUIET_LOOKS = 3;
+
+    private final Producer producer;
+    private final PrintStream notes;
+    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread made = new Thread(task, "hold-up notes");
+        made.setDaemon(true);
+        return made;
+    });
+    private long acknowledged = -1;
+    private int quietLooks;
+    private String printed = "";
+
+    StallNotices(Producer producer, PrintStream notes) {
+        this.producer = producer;
+        this.notes = notes;
+    }
+
+    /** Looks at the producer once in every such period. */
+    void checkEvery(Duration period) {
+        thread.scheduleWithFixedDelay(this::check, period.toMillis(), period.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private void check() {
+        Producer.Stats stats = producer.stats();
+        boolean isQuiet = stats.waiting() > 0 && stats.acknowledged() == acknowledged;
+        acknowledged = stats.acknowledged();
+        quietLooks = isQuiet ? quietLooks + 1 : 0;
+        if (quietLooks < QUIET_LOOKS) {
+            return;
+        }
+        Map<TopicPartition, LograftException> reasons = producer.holdUps();
+        if (reasons.isEmpty() && !printed.isEmpty()) {
+            return; // The records are on their way again.
+        }
+        String text = text(reasons);
+        if (!text.equals(printed)) {
+            printed = text;
+            notes.println(text);
+        }
+    }
+
+    private static String text(Map<TopicPartition, LograftException> reasons) {
+        if (reasons.isEmpty()) {
+            return "waiting: no broker answers";
+        }
+        Map<String, String> sorted = new TreeMap<>();
+        reasons.forEach((partition, why) -> sorted.put(partition.toString(), why.getMessage()));
+        Map.Entry<String, String> first = sorted.entrySet().iterator().next();
+        String more = sorted.size() == 1 ? "" : " (and " + Amount.of(sorted.size() - 1L, "partition") + " more)";
+        return "waiting: " + first.getKey() + ": " + first.getValue() + more;
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}

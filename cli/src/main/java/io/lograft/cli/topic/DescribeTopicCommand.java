@@ -1,0 +1,185 @@
+package io.lograft.cli.topic;
+
+import io.lograft.broker.report.ClusterJson;
+import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.ClusterVerb;
+import io.lograft.cli.Result;
+import io.lograft.cli.ResultStream;
+import io.lograft.cli.SettingsOutput;
+import io.lograft.cli.Table;
+import io.lograft.client.Admin;
+import io.lograft.client.Lograft;
+import io.lograft.client.LograftException;
+import io.lograft.client.Operations;
+import io.lograft.client.TopicDescription;
+import io.lograft.model.Amount;
+import io.lograft.model.ErrorCode;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code topic describe}. */
+@Command(
+        name = "describe",
+        description = {
+            "Show the partitions of topics: leader, replicas, ISR and log.",
+            "With --output json, you get an object if you name one topic, and otherwise an array."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  lograft topic describe orders --all-settings",
+            "  lograft topic describe --under-replicated"
+        })
+final class DescribeTopicCommand extends ClusterVerb {
+    @Parameters(paramLabel = "NAME", arity = "0..*", description = "Names of topics. Default: all.")
+    private List<String> names = new ArrayList<>();
+
+    @Option(names = "--all", description = "All topics, unless you name some.")
+    private boolean isAll;
+
+    @Option(names = "--partition", paramLabel = "P", description = "Only the partition of this number.")
+    private Integer number;
+
+    @Option(
+            names = "--offline",
+            description = "Only partitions without a leader. If you combine these four filters, any of them may match.")
+    private boolean showsOffline;
+
+    @Option(names = "--below-minimum", description = "Only partitions that refuse records with acks=all.")
+    private boolean showsBelowMinimum;
+
+    @Option(names = "--under-replicated", description = "Only partitions with a replica that is not in sync.")
+    private boolean showsUnderReplicated;
+
+    @Option(names = "--moving", description = "Only partitions that are being reassigned.")
+    private boolean showsMoving;
+
+    @Option(names = "--all-settings", description = "Show every effective setting, and where its value comes from.")
+    private boolean showsAllSettings;
+
+    @Override
+    protected Result run(CliContext context, Lograft cluster) {
+        if (number != null && (isAll || names.size() != 1)) {
+            throw new CliFailure(CliFailure.USAGE, "a partition can be given only with a single topic");
+        }
+        Admin admin = cluster.admin();
+        List<TopicDescription> topics = names.isEmpty()
+                ? admin.describeReplicas(List.of()).stream()
+                        .filter(topic -> !shown(topic).isEmpty())
+                        .sorted(Comparator.comparing(TopicDescription::name))
+                        .toList()
+                : names.stream().map(admin::describeTopic).toList();
+        if (number != null
+                && (number < 0 || number >= topics.get(0).partitions().size())) {
+            throw new LograftException(
+                    ErrorCode.UNKNOWN_PARTITION, "no partition " + number + " of topic '" + names.get(0) + "'");
+        }
+        Map<String, List<Operations.Setting>> settings = new HashMap<>();
+        if (showsAllSettings) {
+            topics.forEach(
+                    topic -> settings.put(topic.name(), admin.operations().topicSettings(topic.name())));
+        }
+
+        List<TopicJson.Described> documents = topics.stream()
+                .map(topic -> json(topic, Optional.ofNullable(settings.get(topic.name()))))
+                .toList();
+        Consumer<ResultStream> text = out -> topics.forEach(topic -> print(out, topic, settings.get(topic.name())));
+        return names.size() == 1 && !isAll ? Result.of(documents.getFirst(), text) : Result.of(documents, text);
+    }
+
+    private List<TopicDescription.Partition> shown(TopicDescription topic) {
+        boolean isFiltered = showsOffline || showsBelowMinimum || showsUnderReplicated || showsMoving;
+        return topic.partitions().stream()
+                .filter(partition -> number == null || partition.number() == number)
+                .filter(partition -> !isFiltered
+                        || (showsOffline && partition.isOffline())
+                        || (showsBelowMinimum && topic.isBelowMinimum(partition))
+                        || (showsUnderReplicated && partition.isUnderReplicated())
+                        || (showsMoving && partition.reassignment().isPresent()))
+                .toList();
+    }
+
+    private void print(ResultStream out, TopicDescription topic, List<Operations.Setting> settings) {
+        out.println("topic " + topic.name() + ", id " + topic.id() + ", "
+                + Amount.of(topic.partitions().size(), "partition"));
+        if (showsAllSettings) {
+            out.print(SettingsOutput.table(settings));
+        } else {
+            new TreeMap<>(topic.configs()).forEach((key, value) -> out.println(key + "=" + value));
+        }
+        Table table = new Table(
+                "PARTITION",
+                "LEADER",
+                "EPOCH",
+                "REPLICAS",
+                "ISR",
+                "LOG-START",
+                "HIGH-WATERMARK",
+                "LOG-END",
+                "BYTES",
+                "STATE");
+        shown(topic)
+                .forEach(partition -> table.row(
+                        partition.number(),
+                        partition.isOffline() ? "-" : partition.leader(),
+                        partition.leaderEpoch(),
+                        Table.numbers(partition.replicas()),
+                        Table.numbers(partition.isr()),
+                        cell(partition, TopicDescription.Log::logStart),
+                        cell(partition, TopicDescription.Log::highWatermark),
+                        cell(partition, TopicDescription.Log::logEnd),
+                        cell(partition, TopicDescription.Log::sizeBytes),
+                        ClusterJson.state(topic, partition)));
+        out.print(table);
+        printRemote(out, shown(topic));
+        shown(topic).stream()
+                .filter(ClusterJson::isHeldBack)
+                .forEach(partition -> out.println("partition " + partition.number()
+                        + " has an open transaction; its last stable offset is "
+                        + cell(partition, TopicDescription.Log::lastStableOffset)));
+    }
+
+    private static void printRemote(ResultStream out, List<TopicDescription.Partition> partitions) {
+        Table table = new Table("PARTITION", "LOCAL-START", "REMOTE-END", "REMOTE-BYTES");
+        boolean hasRows = false;
+        for (TopicDescription.Partition partition : partitions) {
+            TopicDescription.Remote remote =
+                    partition.log().flatMap(TopicDescription.Log::remote).orElse(null);
+            if (remote != null) {
+                table.row(partition.number(), remote.localStart(), remote.end(), remote.sizeBytes());
+                hasRows = true;
+            }
+        }
+        if (hasRows) {
+            out.println("in remote storage:");
+            out.print(table);
+        }
+    }
+
+    private static String cell(TopicDescription.Partition partition, ToLongFunction<TopicDescription.Log> value) {
+        return partition.log().map(log -> Long.toString(value.applyAsLong(log))).orElse("-");
+    }
+
+    private TopicJson.Described json(TopicDescription topic, Optional<List<Operations.Setting>> settings) {
+        return new TopicJson.Described(
+                topic.name(),
+                topic.id(),
+                topic.isInternal(),
+                new TreeMap<>(topic.configs()),
+                shown(topic).stream()
+                        .map(partition -> ClusterJson.partition(topic, partition))
+                        .toList(),
+                settings);
+    }
+}

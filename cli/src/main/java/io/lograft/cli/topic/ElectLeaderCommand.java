@@ -1,0 +1,88 @@
+package io.lograft.cli.topic;
+
+import io.lograft.cli.CliContext;
+import io.lograft.cli.ClusterVerb;
+import io.lograft.cli.Result;
+import io.lograft.cli.Table;
+import io.lograft.client.LeaderElection;
+import io.lograft.client.Lograft;
+import io.lograft.client.LograftException;
+import io.lograft.model.Amount;
+import io.lograft.model.ErrorCode;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code topic elect-leader}. */
+@Command(
+        name = "elect-leader",
+        description = {
+            "Give leadership back to the preferred replicas.",
+            "With --unclean: elect a leader for offline partitions, even if it lacks committed records."
+        },
+        footer = {"", "Example:", "  lograft topic elect-leader orders:3"})
+final class ElectLeaderCommand extends ClusterVerb {
+    @Parameters(paramLabel = "TOPIC", description = "Name of the topic.")
+    private String topic;
+
+    @Option(
+            names = "--partition",
+            paramLabel = "P",
+            description = "This partition only. Default: all; those that need no election are skipped.")
+    private Integer partition;
+
+    @Option(
+            names = "--unclean",
+            description = "Let a live replica lead a partition without leader, though COMMITTED RECORDS MAY BE LOST. "
+                    + "Use it only if the replicas that have them will not come back.")
+    private boolean isUnclean;
+
+    @Override
+    protected Result run(CliContext context, Lograft cluster) {
+        List<LeaderElection> elections = cluster.admin()
+                .electLeaders(
+                        topic,
+                        partition == null ? List.of() : List.of(partition),
+                        isUnclean ? LeaderElection.Type.UNCLEAN : LeaderElection.Type.PREFERRED);
+        Table table = new Table("PARTITION", "LEADER", "EPOCH", "ELECTION");
+        elections.forEach(election -> table.row(
+                election.partition(),
+                election.leader() < 0 ? "-" : election.leader(),
+                election.leaderEpoch(),
+                election.refusal().map(LograftException::getMessage).orElse("held")));
+        return Result.of(json(elections), table).then(() -> {
+            long held = elections.stream().filter(LeaderElection::isHeld).count();
+            if (isUnclean && held > 0) {
+                context.err()
+                        .println("warning: " + Amount.past(held, "leader")
+                                + " elected uncleanly; committed records may be lost");
+            }
+            Optional<LograftException> refusal = elections.stream()
+                    .flatMap(election -> election.refusal().stream())
+                    .filter(why -> partition != null || why.code() != ErrorCode.ELECTION_NOT_NEEDED)
+                    .findFirst();
+            if (refusal.isPresent()) {
+                throw refusal.get();
+            }
+        });
+    }
+
+    private TopicJson.Elections json(List<LeaderElection> elections) {
+        return new TopicJson.Elections(
+                topic,
+                isUnclean ? "unclean" : "preferred",
+                elections.stream().map(ElectLeaderCommand::json).toList());
+    }
+
+    private static TopicJson.Election json(LeaderElection election) {
+        return new TopicJson.Election(
+                election.partition(),
+                election.isHeld(),
+                election.leader(),
+                election.leaderEpoch(),
+                election.refusal().map(LograftException::code),
+                election.refusal().map(LograftException::reason));
+    }
+}

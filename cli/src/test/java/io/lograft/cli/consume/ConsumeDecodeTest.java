@@ -1,0 +1,115 @@
+package io.lograft.cli.consume;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.lograft.cli.Main;
+import io.lograft.client.Lograft;
+import io.lograft.client.NewTopic;
+import io.lograft.client.Producer;
+import io.lograft.client.ProducerRecord;
+import io.lograft.client.fake.FakeCluster;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+final class ConsumeDecodeTest {
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+    private FakeCluster fake;
+    private HttpServer registry;
+    private String url;
+
+    @BeforeEach
+    void start() throws IOException {
+        fake = new FakeCluster(1);
+        registry = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        registry.createContext("/schemas", ConsumeDecodeTest::answer);
+        registry.start();
+        url = "http://127.0.0.1:" + registry.getAddress().getPort();
+        try (Lograft cluster = Lograft.connect(fake.bootstrap());
+                Producer producer = cluster.producer()) {
+            cluster.admin().createTopic(NewTopic.of("orders").withPartitions(1).withReplication(1));
+            for (String value : new String[] {"6869", "0000000001020e00", "000000000241"}) {
+                producer.send(ProducerRecord.of(
+                                "orders", new byte[] {'k'}, HexFormat.of().parseHex(value)))
+                        .join();
+            }
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        registry.stop(0);
+        fake.close();
+    }
+
+    @Test
+    void printsJsonWhereItCanAndBytesElsewhere() {
+        assertThat(consume("--decode", "--schema-registry", url, "--format", "%k %v"))
+                .isZero();
+        assertThat(text(out)).isEqualTo("k hi\nk [7]\nk \0\0\0\0\2A\n");
+        assertThat(text(err)).contains("the value at offset 2", "the registry has no schema 2");
+    }
+
+    @Test
+    void addsFieldsToJson() {
+        assertThat(consume("--decode", "--schema-registry", url, "--output", "json"))
+                .isZero();
+        assertThat(text(out))
+                .contains(
+                        "\"valueDecoded\":[7],\"valueSchema\":{\"id\":\"1\",\"format\":\"AVRO\"",
+                        "\"valueDecodeError\":\"the registry has no schema 2\"");
+    }
+
+    @Test
+    void endsAfterWholeLinesIfTheRegistryFails() {
+        assertThat(consume("--decode", "--schema-registry", url + "/wrong", "--format", "%k %v"))
+                .isEqualTo(1);
+        assertThat(text(out)).isEqualTo("k hi\n");
+        assertThat(text(err)).contains("offset 1", "check the URL");
+    }
+
+    @Test
+    void refusesUnusableOptions() {
+        assertThat(consume("--schema-registry", url)).isEqualTo(2);
+        assertThat(consume("--decode", "--schema-registry", "registry:8081")).isEqualTo(2);
+        assertThat(text(err)).contains("only used with --decode", "must be http://HOST");
+    }
+
+    private int consume(String... options) {
+        return Main.run(
+                Stream.concat(Stream.of("consume", "orders", "--until-end"), Stream.of(options))
+                        .toArray(String[]::new),
+                Map.of("LOGRAFT_BOOTSTRAP", fake.bootstrap()),
+                new PrintStream(out, true, StandardCharsets.UTF_8),
+                new PrintStream(err, true, StandardCharsets.UTF_8));
+    }
+
+    private static void answer(HttpExchange exchange) throws IOException {
+        boolean isKnown = exchange.getRequestURI().getPath().equals("/schemas/ids/1");
+        String body = isKnown
+                ? "{\"schema\":\"{\\\"type\\\":\\\"array\\\",\\\"items\\\":\\\"int\\\"}\"}"
+                : "{\"error_code\":40403}";
+        try (exchange) {
+            exchange.sendResponseHeaders(isKnown ? 200 : 404, 0);
+            exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    private static String text(ByteArrayOutputStream bytes) {
+        return bytes.toString(StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,52 @@
+package io.lograft.cli.metadata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.cli.OwnerFile;
+import io.lograft.cli.broker.QuorumFounder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class BackupCommandsTest {
+    @Test
+    void onlyItsOwnerCanReadABackupEvenIfItReplacesAnOpenOne(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("metadata.backup"), "former");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+
+        OwnerFile.write(file, new byte[] {1});
+
+        assertThat(file).hasBinaryContent(new byte[] {1});
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-------");
+        assertThat(directory.toFile().list()).containsExactly("metadata.backup");
+    }
+
+    @Test
+    void aRestoreNamesItsUsersAndHasAccessRepairedBeforeTheResume() {
+        QuorumFounder.RestoredAccess access = new QuorumFounder.RestoredAccess(List.of("alice", "bob"), List.of(), 3);
+        QuorumFounder.Founded founded = new QuorumFounder.Founded(
+                "id", 7, Instant.parse("2026-01-02T03:04:05Z"), 1, true, 2, Optional.of(access), Optional.empty());
+
+        assertThat(String.join("\n", BackupCommands.warning(access)))
+                .contains("get it back", "alice, bob", "blocked users: none", "ACLs: 3");
+        assertThat(String.join("\n", BackupCommands.nextSteps(founded)))
+                .containsSubsequence(
+                        "3. repeat", "2026-01-02T03:04:05Z", "access_changed", "4. lograft metadata resume");
+    }
+
+    @Test
+    void aRestoreFromBeforeTheFirstSchemaSaysHowToGetTheSchemasBack() {
+        QuorumFounder.Founded founded =
+                new QuorumFounder.Founded("id", 7, Instant.EPOCH, 1, false, 2, Optional.empty(), Optional.empty());
+
+        assertThat(BackupCommands.registryWarning(founded).orElseThrow()).contains("their ids are given again");
+        assertThat(BackupCommands.nextSteps(founded).getLast())
+                .contains("before you start producers", "lograft schema import --from-logs");
+    }
+}
