@@ -27,7 +27,7 @@ final class BrokerArchitectureTest {
     private static final String[] PURE =
             packages("invariant balance health log.state log.retention validation replica participant"
                     + " host.life host.scrub cluster.session group group.classic group.consumer group.share group.assign transaction queue"
-                    + " queue.redrive remote remote.point mirror dump.format");
+                    + " queue.partition queue.redrive remote remote.point mirror dump.format");
 
     /** The cores that share a package with their shells. */
     private static final DescribedPredicate<JavaClass> CORES_OF_THE_CONTROLLER = DescribedPredicate.describe(

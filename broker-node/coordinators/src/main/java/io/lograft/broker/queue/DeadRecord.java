@@ -32,7 +32,7 @@ public record DeadRecord(long offset, Optional<Evidence> evidence) {
     public record Evidence(Optional<TopicId> topicId, int epoch, long timeMs, OptionalLong digest, long writerId) {}
 
     /** True if the batch, which has a record at the offset, has the one that died. */
-    boolean isIn(QueueBatch batch, Origin origin) {
+    public boolean isIn(QueueBatch batch, Origin origin) {
         return evidence.map(known -> matches(known, batch, origin)).orElse(true);
     }
 

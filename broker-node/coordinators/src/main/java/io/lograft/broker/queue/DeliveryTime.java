@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * @param dueMs since the Unix epoch; 0 for no delay
  * @param isUnreadable true if the value is meant as a time, but is none
  */
-record DeliveryTime(long dueMs, boolean isUnreadable) {
+public record DeliveryTime(long dueMs, boolean isUnreadable) {
     static final DeliveryTime NONE = new DeliveryTime(0, false);
 
     private static final DeliveryTime UNREADABLE = new DeliveryTime(0, true);
@@ -38,7 +38,7 @@ record DeliveryTime(long dueMs, boolean isUnreadable) {
         return new DeliveryTime(number, false);
     }
 
-    static DeliveryTime ofAnyForm(byte[] value) {
+    public static DeliveryTime ofAnyForm(byte[] value) {
         DeliveryTime plain = ofDigits(value);
         if (!plain.isUnreadable) {
             return plain.dueMs == 0 ? NONE : ofNumber((double) plain.dueMs);

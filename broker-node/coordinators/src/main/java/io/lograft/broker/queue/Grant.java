@@ -10,6 +10,6 @@ import java.util.List;
  * @param wantsIdleWorker true if the next record waits for a worker that asks as {@link Company#ALONE}
  */
 public record Grant(List<ByteBuffer> batches, List<LeasedSpan> spans, boolean isSuspect, boolean wantsIdleWorker) {
-    static final Grant NONE = new Grant(List.of(), List.of(), false, false);
-    static final Grant FOR_IDLE_WORKER = new Grant(List.of(), List.of(), false, true);
+    public static final Grant NONE = new Grant(List.of(), List.of(), false, false);
+    public static final Grant FOR_IDLE_WORKER = new Grant(List.of(), List.of(), false, true);
 }

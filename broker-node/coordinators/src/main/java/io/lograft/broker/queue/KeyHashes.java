@@ -6,11 +6,11 @@ import java.nio.ByteBuffer;
  * Hashes keys with 64-bit FNV-1a. The hashes are stored, so they must be the same on every broker and in every version.
  * Two keys with one hash count as one key, which keeps the order of both.
  */
-final class KeyHashes {
+public final class KeyHashes {
     /** Stands for the key of a record that was not decoded. */
-    static final long UNKNOWN = 0;
+    public static final long UNKNOWN = 0;
 
-    static final long NO_KEY = 1;
+    public static final long NO_KEY = 1;
 
     private KeyHashes() {}
 
@@ -22,13 +22,13 @@ final class KeyHashes {
         return isKey(hash) ? hash : hash + 2;
     }
 
-    static long of(ByteBuffer key) {
+    public static long of(ByteBuffer key) {
         byte[] bytes = new byte[key.remaining()];
         key.duplicate().get(bytes);
         return of(bytes, 0, bytes.length);
     }
 
-    static boolean isKey(long hash) {
+    public static boolean isKey(long hash) {
         return hash != UNKNOWN && hash != NO_KEY;
     }
 }

@@ -97,7 +97,7 @@ public final class LetterHeaders {
     }
 
     /** The same for a record and for its letter. */
-    static long digest(DecodedRecord record) {
+    public static long digest(DecodedRecord record) {
         long digest = mix(mix(0, record.key()), record.value());
         for (RecordHeader header : record.headers()) {
             if (!isOfDeath(header)) {

@@ -15,23 +15,23 @@ public record LetterProgress(LetterPlace next, SortedSet<LetterPlace> chosen) {
     /** The most chosen letters that a partition remembers. Every write of its state carries them. */
     public static final int CHOSEN_MAX = 1_000;
 
-    static final LetterProgress NONE = new LetterProgress(new LetterPlace(-1, 0), new TreeSet<>());
+    public static final LetterProgress NONE = new LetterProgress(new LetterPlace(-1, 0), new TreeSet<>());
 
     public LetterProgress {
         chosen = Collections.unmodifiableSortedSet(new TreeSet<>(chosen));
     }
 
-    boolean hasTaken(LetterPlace letter) {
+    public boolean hasTaken(LetterPlace letter) {
         return letter.isBefore(next) || chosen.contains(letter);
     }
 
     /** After all letters before the place were taken. */
-    LetterProgress upTo(LetterPlace place) {
+    public LetterProgress upTo(LetterPlace place) {
         return next.isBefore(place) ? new LetterProgress(place, new TreeSet<>(chosen).tailSet(place)) : this;
     }
 
     /** After these letters were taken alone. Letters before {@code oldestOffset} are deleted, and cannot come again. */
-    LetterProgress with(Collection<Letter> letters, long oldestOffset) {
+    public LetterProgress with(Collection<Letter> letters, long oldestOffset) {
         TreeSet<LetterPlace> all = new TreeSet<>(chosen);
         all.removeIf(place -> place.offset() < oldestOffset);
         letters.stream()

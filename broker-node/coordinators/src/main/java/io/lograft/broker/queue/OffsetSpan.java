@@ -6,7 +6,7 @@ import java.util.List;
 public record OffsetSpan(long first, long last) {
 
     /** Adds offsets that are above all others in the list, and joins them to the last span if they follow it. */
-    static void append(List<OffsetSpan> spans, long first, long last) {
+    public static void append(List<OffsetSpan> spans, long first, long last) {
         if (!spans.isEmpty() && spans.getLast().last() + 1 == first) {
             spans.set(spans.size() - 1, new OffsetSpan(spans.getLast().first(), last));
         } else {

@@ -17,7 +17,7 @@ import java.util.Set;
  * than its header is needed. Markers and aborted batches have no records here.
  */
 public final class QueueBatch {
-    static final long UNREADABLE_TIME = -1;
+    public static final long UNREADABLE_TIME = -1;
 
     private final RecordBatch batch;
     private final BatchHeader header;
@@ -52,11 +52,11 @@ public final class QueueBatch {
         return header;
     }
 
-    ByteBuffer bytes() {
+    public ByteBuffer bytes() {
         return batch.bytes();
     }
 
-    int count() {
+    public int count() {
         if (count > 0 && !isDense()) {
             decode();
         }
@@ -68,7 +68,7 @@ public final class QueueBatch {
     }
 
     /** The index of the first record at the offset or later; {@link #count} if there is none. */
-    int indexFrom(long offset) {
+    public int indexFrom(long offset) {
         long delta = Math.max(0, offset - header.baseOffset());
         if (count() == 0 || isDense() || delta > header.lastOffsetDelta()) {
             return (int) Math.min(delta, count);
@@ -77,22 +77,22 @@ public final class QueueBatch {
         return found >= 0 ? found : -found - 1;
     }
 
-    long offset(int index) {
+    public long offset(int index) {
         return header.baseOffset() + (isDense() ? index : offsetDeltas[index]);
     }
 
-    boolean contains(long offset) {
+    public boolean contains(long offset) {
         int index = indexFrom(offset);
         return index < count && offset(index) == offset;
     }
 
-    long keyHash(int index) {
+    public long keyHash(int index) {
         decode();
         return keyHashes[index];
     }
 
     /** 0 if the record has no delay, or {@link #UNREADABLE_TIME}. */
-    long dueMs(int index, ScanRules rules) {
+    public long dueMs(int index, ScanRules rules) {
         if (rules.readsAnyTime() != readsAnyTime) {
             readsAnyTime = rules.readsAnyTime();
             offsetDeltas = null;
@@ -103,7 +103,7 @@ public final class QueueBatch {
     }
 
     /** Decodes the batch again, and so is only for dead letters and explanations. */
-    Map<Long, DecodedRecord> records(Set<Long> offsets) {
+    public Map<Long, DecodedRecord> records(Set<Long> offsets) {
         Map<Long, DecodedRecord> found = new HashMap<>();
         RecordCursor cursor = batch.records();
         while (found.size() < offsets.size() && cursor.advance()) {

@@ -22,7 +22,7 @@ public record QueuePolicy(
     public record Retries(int attemptsMax, long backoffMs, long backoffMsMax) {
 
         /** The pause doubles with each failed attempt. */
-        long pauseMs(int failedAttempts) {
+        public long pauseMs(int failedAttempts) {
             return new Backoff(backoffMs, Math.max(backoffMs, backoffMsMax)).delayMs(failedAttempts);
         }
     }

@@ -1,11 +1,9 @@
 /**
- * Decides which worker gets which record of a queue. A queue is a share group: its records stay in their topics, and the
- * leader of each partition leases them to workers.
+ * The values that the fronts and the parts of a queue exchange: demands, leases, settlements, dead letters and reports.
+ * A queue is a share group: its records stay in their topics, and the leader of each partition leases them to workers.
  *
- * <p>The entry class is {@code QueuePartition}, one for each queue and partition. It keeps what is unfinished, and not
- * a window of offsets. The other public types are the values that the fronts exchange with the queues' service.
+ * <p>Package {@code queue.partition} decides, {@code queue.runtime} runs it, and {@code queue.store} keeps its state.
  *
- * <p>Pure: no thread, clock or I/O. The log is read through the port {@code QueueLog}. May use only the model and the
- * record format.
+ * <p>Pure: no thread, clock or I/O. May use only the model and the record format.
  */
 package io.lograft.broker.queue;

@@ -3,8 +3,8 @@ package io.lograft.broker.dump;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.lograft.broker.queue.QueueHead;
 import io.lograft.broker.queue.ScanRules;
+import io.lograft.broker.queue.partition.QueueHead;
 import io.lograft.model.Isolation;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.QueueHeadValue;

@@ -2,7 +2,7 @@ package io.lograft.broker.queue.runtime;
 
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.queue.QueueBatch;
-import io.lograft.broker.queue.QueueLog;
+import io.lograft.broker.queue.partition.QueueLog;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ReadView;
 import io.lograft.broker.service.read.ReadBuffers;

@@ -2,7 +2,7 @@ package io.lograft.broker.queue.runtime;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.lograft.broker.queue.DeadLetter;
-import io.lograft.broker.queue.QueuePartition;
+import io.lograft.broker.queue.partition.QueuePartition;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.QueueSettingTable;

@@ -2,10 +2,10 @@ package io.lograft.broker.queue.runtime;
 
 import com.google.protobuf.ByteString;
 import io.lograft.broker.queue.QueueCommand;
-import io.lograft.broker.queue.QueueHead;
 import io.lograft.broker.queue.QueueReport;
 import io.lograft.broker.queue.QueueStatus;
 import io.lograft.broker.queue.QueueTime;
+import io.lograft.broker.queue.partition.QueueHead;
 import io.lograft.broker.queue.service.DeadLetterRules;
 import io.lograft.broker.replica.runtime.ReadView;
 import io.lograft.model.ErrorCode;

@@ -1,8 +1,8 @@
 package io.lograft.broker.queue.runtime;
 
 import com.google.protobuf.ByteString;
-import io.lograft.broker.queue.QueueHead;
 import io.lograft.broker.queue.ScanRules;
+import io.lograft.broker.queue.partition.QueueHead;
 import io.lograft.broker.service.offset.OffsetFinding;
 import io.lograft.broker.service.offset.OffsetQuestion;
 import io.lograft.model.ErrorCode;

@@ -2,8 +2,8 @@ package io.lograft.broker.queue.runtime;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.lograft.broker.queue.QueuePartition;
-import io.lograft.broker.queue.StateWrite;
+import io.lograft.broker.queue.partition.QueuePartition;
+import io.lograft.broker.queue.partition.StateWrite;
 import io.lograft.broker.queue.store.LetterPositions;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.AskAboutQueueRequest;

@@ -1,8 +1,8 @@
 package io.lograft.broker.queue.runtime;
 
-import io.lograft.broker.queue.QueuePartition;
 import io.lograft.broker.queue.QueueStatus;
 import io.lograft.broker.queue.QueueTime;
+import io.lograft.broker.queue.partition.QueuePartition;
 import io.lograft.broker.replica.runtime.ReadView;
 
 /**

@@ -1,0 +1,223 @@
+package io.lograft.broker.queue.partition;
+
+import io.lograft.broker.queue.DeadLetter;
+import io.lograft.broker.queue.QueueBatch;
+import io.lograft.broker.queue.QueuePolicy;
+import io.lograft.record.DecodedRecord;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+
+/**
+ * Takes dead records through three steps: they are stored as dying with a sequence, written to their topic in the order
+ * of the sequences, and stored as done. A crash at any step repeats a write that the topic recognises.
+ */
+final class DeadLetters {
+    private static final int LETTERS_BYTES_MAX = 256 << 10;
+
+    private final QueueLog log;
+    private final Unfinished unfinished;
+    private final UnstoredChanges changes;
+    private final Supplier<QueuePolicy> policy;
+
+    /** By the number of a change, the last sequence that it gave out. */
+    private final NavigableMap<Long, Long> unstored = new TreeMap<>();
+
+    long lastSequence;
+    private long lastStoredSequence;
+
+    /** Of their topic, or -1. Only the partition that has a letter recognises its duplicate, so the choice is stored. */
+    int partition;
+
+    /** The letters up to this one may be in that partition, also from a former leader. */
+    private long lastSentSequence;
+
+    /** The numbers of the changes that chose the partition, and that finished the last dead record. */
+    private long chosenChange;
+
+    private long buriedChange;
+
+    /** Records whose letters were too large, and the part of them that is not to be tried now. Not stored. */
+    private final Set<OpenRecord> oversized = new HashSet<>();
+
+    private final Set<OpenRecord> resting = new HashSet<>();
+
+    /** The number of the change that last moved such letters behind the others. */
+    private long movedChange;
+
+    DeadLetters(
+            QueueLog log,
+            Unfinished unfinished,
+            UnstoredChanges changes,
+            Supplier<QueuePolicy> policy,
+            QueueHead head) {
+        this.log = log;
+        this.unfinished = unfinished;
+        this.changes = changes;
+        this.policy = policy;
+        this.lastSequence = head.lastSequence();
+        this.lastStoredSequence = lastSequence;
+        this.lastSentSequence = lastSequence;
+        this.partition = head.letterPartition();
+    }
+
+    /** For a record without a lease. */
+    void kill(OpenRecord record) {
+        if (policy.get().deadLetterTopic().isEmpty()) {
+            bury(record);
+        } else if (record.offset < log.startOffset()) {
+            unfinished.expire(record);
+        } else {
+            record.sequence = nextSequence(record);
+            unfinished.giveBack(record);
+        }
+    }
+
+    private long nextSequence(OpenRecord record) {
+        unstored.put(changes.current(), ++lastSequence);
+        unfinished.noteChanged(record);
+        return lastSequence;
+    }
+
+    private void bury(OpenRecord record) {
+        buriedChange = changes.current();
+        unfinished.bury(record);
+    }
+
+    void noteStored() {
+        while (!unstored.isEmpty() && changes.isStored(unstored.firstKey())) {
+            lastStoredSequence = unstored.pollFirstEntry().getValue();
+        }
+    }
+
+    /** The next letters to write: consecutive sequences. */
+    List<DeadLetter> next(int countMax) {
+        Collection<OpenRecord> stored = unfinished.dyingUpTo(lastStoredSequence);
+        // A later leader must not find a letter under a sequence that its topic has passed.
+        while (!stored.isEmpty() && changes.isStored(movedChange)) {
+            OpenRecord first = stored.iterator().next();
+            if (policy.get().deadLetterTopic().isEmpty()) {
+                bury(first);
+                continue;
+            }
+            if (resting.contains(first)) {
+                moveRestingBack();
+                break;
+            }
+            QueueBatch batch = log.batchAt(first.offset).orElse(null);
+            if (batch == null) {
+                break;
+            }
+            if (batch.contains(first.offset)) {
+                return lettersFrom(first.sequence, countMax);
+            }
+            // Compaction has removed it, so there is nothing to write.
+            bury(first);
+        }
+        return List.of();
+    }
+
+    private void moveRestingBack() {
+        Collection<OpenRecord> dying = unfinished.dyingUpTo(Long.MAX_VALUE);
+        List<OpenRecord> inTheWay = dying.stream().takeWhile(resting::contains).toList();
+        if (inTheWay.size() < unfinished.records().count(OpenRecord.State.DYING)) {
+            inTheWay.forEach(record -> renumber(record.sequence));
+            movedChange = changes.current();
+        }
+    }
+
+    private List<DeadLetter> lettersFrom(long sequence, int countMax) {
+        List<OpenRecord> chosen = LongStream.rangeClosed(sequence, lastStoredSequence)
+                .limit(countMax)
+                .mapToObj(unfinished::dyingWith)
+                .takeWhile(record -> record != null && !resting.contains(record))
+                .toList();
+        Set<Long> offsets = chosen.stream().map(record -> record.offset).collect(Collectors.toSet());
+        List<DeadLetter> letters = new ArrayList<>();
+        QueueBatch batch = null;
+        Map<Long, DecodedRecord> contents = Map.of();
+        long bytes = 0;
+        for (int i = 0; i < chosen.size() && bytes < LETTERS_BYTES_MAX; i++) {
+            OpenRecord record = chosen.get(i);
+            if (batch == null || !batch.contains(record.offset)) {
+                // Only neighbours go together, because scattered batches would each cost a read.
+                boolean isNear =
+                        batch == null || record.offset == batch.header().nextOffset();
+                batch = isNear ? log.batchAt(record.offset).orElse(null) : null;
+                if (batch == null || !batch.contains(record.offset)) {
+                    break;
+                }
+                contents = batch.records(offsets);
+            }
+            Optional<DecodedRecord> content = Optional.ofNullable(contents.get(record.offset));
+            letters.add(new DeadLetter(
+                    record.sequence,
+                    record.offset,
+                    batch.header().leaderEpoch(),
+                    record.attempts,
+                    record.reason,
+                    content));
+            bytes += content.map(DecodedRecord::valueSizeBytes).orElse(0);
+        }
+        return letters;
+    }
+
+    /** See {@link QueuePartition#routeDeadLetters}. */
+    OptionalInt route(List<DeadLetter> letters, int source, int partitionCount) {
+        int wanted = source % partitionCount;
+        boolean exists = partition >= 0 && partition < partitionCount;
+        if (partition != wanted && (!exists || letters.getFirst().sequence() > lastSentSequence)) {
+            // A later leader would repeat the letters whose end is not stored, and must find their partition.
+            if (!changes.isStored(buriedChange)) {
+                return OptionalInt.empty();
+            }
+            partition = wanted;
+            chosenChange = changes.current();
+            changes.await();
+        }
+        if (!changes.isStored(chosenChange)) {
+            return OptionalInt.empty();
+        }
+        lastSentSequence = Math.max(lastSentSequence, letters.getLast().sequence());
+        return OptionalInt.of(partition);
+    }
+
+    void written(long lastWritten) {
+        List.copyOf(unfinished.dyingUpTo(lastWritten)).forEach(this::bury);
+    }
+
+    /** Gives a new sequence to a letter whose own the topic has passed without it. */
+    void renumber(long sequence) {
+        OpenRecord record = unfinished.dyingWith(sequence);
+        if (record != null) {
+            unfinished.renumber(record, nextSequence(record));
+        }
+    }
+
+    void setAside(long sequence) {
+        OpenRecord record = unfinished.dyingWith(sequence);
+        if (record != null) {
+            oversized.add(record);
+            resting.add(record);
+        }
+    }
+
+    boolean hasAnyAside() {
+        oversized.removeIf(record -> record.state() != OpenRecord.State.DYING);
+        return !oversized.isEmpty();
+    }
+
+    void retryAll() {
+        resting.clear();
+    }
+}

@@ -1,0 +1,87 @@
+package io.lograft.broker.queue.partition;
+
+import io.lograft.broker.queue.LeaseHolder;
+import io.lograft.broker.queue.QueueTime;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Who holds which records, and until when. The records that were acquired or renewed together share one lease. */
+final class Leases {
+    private final NavigableSet<Lease> byEnd = new TreeSet<>(
+            Comparator.<Lease>comparingLong(lease -> lease.endMs).thenComparingLong(lease -> lease.number));
+    private long lastNumber;
+
+    static final class Lease {
+        final LeaseHolder holder;
+        final long sinceWallMs;
+        final long endMs;
+        private final long number;
+
+        /** Also those that have left this lease. */
+        private final List<OpenRecord> records = new ArrayList<>();
+
+        private int heldCount;
+
+        private Lease(LeaseHolder holder, long sinceWallMs, long endMs, long number) {
+            this.holder = holder;
+            this.sinceWallMs = sinceWallMs;
+            this.endMs = endMs;
+            this.number = number;
+        }
+
+        /** How many records the lease began with. */
+        int size() {
+            return records.size();
+        }
+    }
+
+    Lease begin(LeaseHolder holder, int leaseMs, QueueTime time) {
+        return new Lease(holder, time.wallMs(), time.nowMs() + leaseMs, ++lastNumber);
+    }
+
+    /** A lease that continues an earlier one, and so counts from the same delivery. */
+    Lease renewal(Lease earlier, LeaseHolder holder, int leaseMs, QueueTime time) {
+        return new Lease(holder, earlier.sinceWallMs, time.nowMs() + leaseMs, ++lastNumber);
+    }
+
+    /** Moves the record into this lease. */
+    void add(Lease lease, OpenRecord record) {
+        drop(record);
+        record.lease = lease;
+        lease.records.add(record);
+        if (lease.heldCount++ == 0) {
+            byEnd.add(lease);
+        }
+    }
+
+    void drop(OpenRecord record) {
+        if (record.lease != null && --record.lease.heldCount == 0) {
+            byEnd.remove(record.lease);
+        }
+        record.lease = null;
+    }
+
+    /** Long.MAX_VALUE if nothing is leased. */
+    long nextEndMs() {
+        return byEnd.isEmpty() ? Long.MAX_VALUE : byEnd.first().endMs;
+    }
+
+    /** The records whose leases have ended, by offset. */
+    List<OpenRecord> ended(long nowMs) {
+        return recordsOf(byEnd.stream().takeWhile(lease -> lease.endMs <= nowMs));
+    }
+
+    List<OpenRecord> heldBy(LeaseHolder holder) {
+        return recordsOf(byEnd.stream().filter(lease -> lease.holder.equals(holder)));
+    }
+
+    private static List<OpenRecord> recordsOf(Stream<Lease> leases) {
+        return leases.flatMap(lease -> lease.records.stream().filter(record -> record.lease == lease))
+                .sorted(OpenRecord.BY_OFFSET)
+                .toList();
+    }
+}

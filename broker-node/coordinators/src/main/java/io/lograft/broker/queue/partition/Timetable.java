@@ -1,0 +1,34 @@
+package io.lograft.broker.queue.partition;
+
+import java.util.Comparator;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** The records that are delayed or pause, by their due times. */
+final class Timetable {
+    private final NavigableSet<OpenRecord> records = new TreeSet<>(
+            Comparator.<OpenRecord>comparingLong(record -> record.dueMs).thenComparing(OpenRecord.BY_OFFSET));
+
+    void add(OpenRecord record) {
+        records.add(record);
+    }
+
+    void remove(OpenRecord record) {
+        records.remove(record);
+    }
+
+    /** Long.MAX_VALUE if no record waits. */
+    long nextDueMs() {
+        return records.isEmpty() ? Long.MAX_VALUE : records.first().dueMs;
+    }
+
+    OpenRecord first() {
+        return records.first();
+    }
+
+    /** The records whose time has come, the earliest first. */
+    Stream<OpenRecord> due(long wallMs) {
+        return records.stream().takeWhile(record -> record.dueMs <= wallMs);
+    }
+}

@@ -1,0 +1,113 @@
+package io.lograft.broker.queue.partition;
+
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongFunction;
+
+/**
+ * The pages that differ from the store, and the numbers by which answers and keys wait for a write.
+ *
+ * <p>A page that a scan has changed is valid only together with the head and the other such pages, so they all go into
+ * the next write, and scanning stops while they are many. A page that only a settlement has changed stands by itself, and
+ * may be left for a later write. That bounds the size of a write.
+ */
+final class UnstoredChanges {
+    private static final int SCANNED_PAGES_MAX = 128;
+
+    private final Set<Long> scanned = new LinkedHashSet<>();
+
+    /** By page, the number of its oldest unstored change; the oldest first. */
+    private final LinkedHashMap<Long, Long> settled = new LinkedHashMap<>();
+
+    private long lastScanned = -1;
+    private long lastSettled = -1;
+    private boolean isHeadChanged;
+    private long current = 1;
+    private long awaited;
+    private long stored;
+
+    /** The number that the changes of now belong to. */
+    long current() {
+        return current;
+    }
+
+    boolean isStored(long change) {
+        return change <= stored;
+    }
+
+    void scanned(long offset) {
+        long page = OpenPage.numberOf(offset);
+        if (page != lastScanned) {
+            lastScanned = page;
+            scanned.add(page);
+        }
+    }
+
+    void headChanged() {
+        isHeadChanged = true;
+    }
+
+    /** A change that must be written soon. */
+    void settled(long offset) {
+        long page = OpenPage.numberOf(offset);
+        if (page != lastSettled) {
+            lastSettled = page;
+            settled.putIfAbsent(page, current);
+        }
+        awaited = current;
+    }
+
+    /** Asks for a write soon. */
+    void await() {
+        awaited = current;
+    }
+
+    /** The newest change that asked for a write. */
+    long awaited() {
+        return awaited;
+    }
+
+    boolean isFull() {
+        return scanned.size() >= SCANNED_PAGES_MAX;
+    }
+
+    boolean isUrgent() {
+        return awaited > stored || isFull();
+    }
+
+    boolean isEmpty() {
+        return !isHeadChanged && scanned.isEmpty() && !isUrgent();
+    }
+
+    /** Takes the pages of a write, up to about this size. Returns the number up to which it has all changes. */
+    long take(LongFunction<byte[]> encoder, int bytesMax, Map<Long, byte[]> into) {
+        int bytes = 0;
+        for (long page : scanned) {
+            into.put(page, encoder.apply(page));
+            bytes += into.get(page).length;
+            settled.remove(page);
+        }
+        for (int taken = 0; !settled.isEmpty() && (taken == 0 || bytes < bytesMax); taken++) {
+            long page = settled.pollFirstEntry().getKey();
+            into.put(page, encoder.apply(page));
+            bytes += into.get(page).length + OpenPage.OFFSETS;
+        }
+        forget();
+        current++;
+        return (settled.isEmpty() ? current : settled.firstEntry().getValue()) - 1;
+    }
+
+    /** Declares that the store has what the scan has changed so far. */
+    void forget() {
+        scanned.clear();
+        lastScanned = -1;
+        lastSettled = -1;
+        isHeadChanged = false;
+    }
+
+    void confirm(long change) {
+        stored = change;
+    }
+}

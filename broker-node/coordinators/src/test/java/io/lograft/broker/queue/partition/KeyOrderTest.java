@@ -1,0 +1,277 @@
+package io.lograft.broker.queue.partition;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.queue.Allowance;
+import io.lograft.broker.queue.Company;
+import io.lograft.broker.queue.Grant;
+import io.lograft.broker.queue.Holdup;
+import io.lograft.broker.queue.KeyHashes;
+import io.lograft.broker.queue.LeaseHolder;
+import io.lograft.broker.queue.LeasedSpan;
+import io.lograft.broker.queue.OffsetSpan;
+import io.lograft.broker.queue.QueueCommand;
+import io.lograft.broker.queue.QueuePolicy;
+import io.lograft.broker.queue.Settled;
+import io.lograft.broker.queue.Settlement;
+import io.lograft.model.ErrorCode;
+import io.lograft.testing.TestSize;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+final class KeyOrderTest {
+    private final DrivenQueue queue = DrivenQueue.ordered();
+    private final LeaseHolder one = DrivenQueue.kafka("one");
+    private final LeaseHolder two = DrivenQueue.kafka("two");
+    private final LeaseHolder sdk = DrivenQueue.sdk("sdk");
+
+    private static ByteBuffer key(String text) {
+        return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void aStuckKeyHoldsUpNoOtherCostsNoMemoryAndComesInOrderOnceItIsMended() {
+        int count = TestSize.of(40_000, 1_000_000);
+        queue.log.appendMany(2 * count, index -> index % 2 == 0 ? "stuck" : "k" + index % 101);
+        queue.settle(one, Settlement.Kind.RETRY, queue.take(one, 1));
+
+        assertThat(queue.drain(sdk).size()).isEqualTo(count);
+        assertThat(queue.core.openCount()).isLessThan(100);
+        assertThat(queue.storedBytes()).isLessThan(1_000);
+        queue.write();
+        queue.failOver();
+        Holdup holdup =
+                queue.run(new QueueCommand.Explain(Optional.empty())).holdups().getFirst();
+        assertThat(holdup.key()).contains(key("stuck"));
+        assertThat(holdup.cause()).isEqualTo(Holdup.Cause.WAITING);
+        assertThat(holdup.behind()).isEqualTo(count - 1);
+
+        assertThat(queue.run(new QueueCommand.Retry(Optional.of(key("other")))).changedCount())
+                .isZero();
+        assertThat(queue.run(new QueueCommand.Retry(Optional.of(key("stuck")))).changedCount())
+                .isEqualTo(1);
+        assertThat(queue.drain(sdk).stream().mapToLong(offset -> offset).toArray())
+                .isEqualTo(LongStream.range(0, count).map(index -> 2 * index).toArray());
+        assertThat(queue.pages).isEmpty();
+    }
+
+    @Test
+    void aKeyIsFreeOnlyOnceItsAcceptanceIsStored() {
+        queue.log.append("a", "a");
+        queue.isStoring = false;
+        queue.settle(one, Settlement.Kind.ACCEPT, queue.take(one, 10));
+
+        assertThat(queue.take(two, 10)).isEmpty();
+        queue.write();
+        assertThat(queue.take(two, 10)).containsExactly(1L);
+    }
+
+    @Test
+    void aLateAcceptanceIsRefusedAndTheKeyStaysWithItsNewWorker() {
+        queue.log.append("a", "a");
+        queue.take(one, 10);
+        queue.pass(DrivenQueue.LEASE_MS);
+        queue.pass(1_000);
+        assertThat(queue.take(two, 10)).containsExactly(0L);
+
+        assertThat(queue.settle(one, Settlement.Kind.ACCEPT, 0).error()).isEqualTo(ErrorCode.LEASE_LOST);
+        assertThat(queue.take(one, 10)).isEmpty();
+    }
+
+    @Test
+    void ofALostRunOnlyTheFirstRecordCountsAnAttempt() {
+        queue.log.append("a", "a", "a");
+        assertThat(queue.take(sdk, 10)).hasSize(3);
+        queue.core.release(sdk, queue.time());
+        queue.pass(1_000);
+
+        assertThat(queue.lease(sdk, 10)).containsExactly(new LeasedSpan(0, 0, 2));
+        queue.settle(sdk, Settlement.Kind.ACCEPT, 0);
+        assertThat(queue.lease(sdk, 10)).containsExactly(new LeasedSpan(1, 2, 1));
+    }
+
+    @Test
+    void freeKeysAreSharedAmongTheWorkersThatWait() {
+        queue.log.append("a", "b", "a", "b");
+
+        Grant grant = queue.core.acquire(sdk, new Allowance(10, 1 << 20, true, true, 1, Company.UNKNOWN), queue.time());
+
+        assertThat(grant.spans()).containsExactly(new LeasedSpan(0, 0, 1), new LeasedSpan(2, 2, 1));
+    }
+
+    @Test
+    void theHashOfAKeyNeverChanges() {
+        assertThat(KeyHashes.of(key("foobar"))).isEqualTo(0x85944171f73967e8L);
+    }
+
+    @Test
+    void twoKeysWithOneHashBothKeepTheirOrderAlsoFromBehind() {
+        List<String> keys = List.of("8yn0iYCKYHlIj4-BwPqk", "GReLUrM4wMqfg9yzV3KQ");
+        assertThat(KeyHashes.of(key(keys.get(0)))).isEqualTo(KeyHashes.of(key(keys.get(1))));
+        queue.log.appendMany(300, index -> keys.get(index % 2));
+        queue.log.append("other");
+
+        queue.settle(one, Settlement.Kind.RETRY, queue.take(one, 1));
+        assertThat(queue.drain(two)).containsExactly(300L);
+        queue.failOver();
+        queue.pass(1_000);
+
+        assertThat(queue.drain(sdk)).isEqualTo(LongStream.range(0, 300).boxed().toList());
+    }
+
+    @Test
+    void singleRecordsOfACompressedBatchComeInOrder() {
+        queue.log.appendCompressed(
+                IntStream.range(0, 1_000).mapToObj(index -> "k" + index % 3).toArray(String[]::new));
+        List<Long> got = new ArrayList<>();
+
+        for (List<Long> next = queue.take(one, 1); !next.isEmpty(); next = queue.take(one, 1)) {
+            got.addAll(next);
+            queue.settle(one, Settlement.Kind.ACCEPT, next);
+        }
+
+        assertThat(got).hasSize(1_000);
+        got.stream()
+                .collect(Collectors.groupingBy(offset -> offset % 3))
+                .values()
+                .forEach(ofKey -> assertThat(ofKey).isSorted());
+    }
+
+    @Test
+    void aRefillPassesAbortedAndCompactedRecords() {
+        queue.log.append("a");
+        queue.settle(one, Settlement.Kind.RETRY, queue.take(one, 1));
+        queue.log.append("a", "a");
+        queue.log.appendAborted("a");
+        queue.log.append("a");
+        assertThat(queue.status().behind()).isEqualTo(3);
+        queue.log.compactAway(1);
+        queue.pass(1_000);
+
+        assertThat(queue.drain(one)).containsExactly(0L, 2L, 4L);
+        assertThat(queue.status().lag()).isZero();
+    }
+
+    @Test
+    void recordsBehindAKeyThatRetentionDeletesAreCounted() {
+        queue.log.append("a");
+        queue.settle(one, Settlement.Kind.RETRY, queue.take(one, 1));
+        queue.log.append("a", "a", "a");
+        assertThat(queue.take(one, 1)).isEmpty();
+        queue.log.startOffset = 3;
+
+        assertThat(queue.drain(one)).containsExactly(3L);
+        assertThat(queue.status().expired()).isEqualTo(3);
+    }
+
+    @Test
+    void orderHoldsFromTheMomentItIsSwitchedOn() {
+        DrivenQueue changed = DrivenQueue.unordered();
+        changed.log.append("a", "a", "b", "a");
+        changed.take(one, 1);
+
+        changed.configure(DrivenQueue.policy(true, 5, 0, ""));
+
+        assertThat(changed.take(two, 10)).containsExactly(2L);
+        changed.settle(one, Settlement.Kind.ACCEPT, 0);
+        assertThat(changed.take(one, 10)).containsExactly(1L);
+        changed.configure(DrivenQueue.policy(false, 5, 0, ""));
+        assertThat(changed.take(two, 10)).containsExactly(3L);
+    }
+
+    @Test
+    void aWorkerReclaimsItsRunFromANewLeaderThatHadNotStoredTheScan() {
+        queue.log.append("a", "a", "b");
+        queue.take(sdk, 2);
+        queue.failOver();
+
+        assertThat(queue.core
+                        .reclaim(sdk, List.of(new OffsetSpan(0, 1), new OffsetSpan(9, 9)), queue.time())
+                        .lost())
+                .containsExactly(new OffsetSpan(9, 9));
+        assertThat(queue.take(two, 10)).containsExactly(2L);
+    }
+
+    @Test
+    void keysKeepTheirOrderAmongFailuresFailoversAndLittleMemory() {
+        for (int seed = 0; seed < TestSize.of(8, 200); seed++) {
+            runRandomly(new Random(seed));
+        }
+    }
+
+    private static void runRandomly(Random random) {
+        QueuePolicy plain = DrivenQueue.policy(true, 10_000, 10, "");
+        int openMax = random.nextBoolean() ? 100 : 100_000;
+        DrivenQueue queue = new DrivenQueue(
+                new QueuePolicy(plain.rules(), plain.retries(), plain.leaseMs(), true, 2_000, openMax, ""));
+        queue.isStoring = false;
+        int keyCount = 1 + random.nextInt(12);
+        List<String> keys = IntStream.range(0, 6_000)
+                .mapToObj(index -> "k" + random.nextInt(1 + random.nextInt(keyCount)))
+                .toList();
+        Map<String, TreeSet<Long>> unconfirmed = new HashMap<>();
+        Map<LeaseHolder, List<Long>> held = new LinkedHashMap<>();
+        List<LeaseHolder> workers = List.of(DrivenQueue.sdk("a"), DrivenQueue.sdk("b"), DrivenQueue.kafka("c"));
+        List<Long> accepted = new ArrayList<>();
+        int doneCount = 0;
+        for (int step = 0; doneCount < keys.size(); step++) {
+            assertThat(step).isLessThan(200_000);
+            int end = (int) queue.log.endOffset;
+            LeaseHolder worker = workers.get(random.nextInt(workers.size()));
+            int choice = random.nextInt(100);
+            if (choice < 20 && end < keys.size()) {
+                List<String> more = keys.subList(end, Math.min(keys.size(), end + 1 + random.nextInt(300)));
+                queue.log.append(more.toArray(String[]::new));
+                LongStream.range(end, queue.log.endOffset)
+                        .forEach(offset -> unconfirmed
+                                .computeIfAbsent(keys.get((int) offset), key -> new TreeSet<>())
+                                .add(offset));
+            } else if (choice < 45) {
+                queue.write();
+                accepted.forEach(
+                        offset -> unconfirmed.get(keys.get(offset.intValue())).remove(offset));
+                doneCount += accepted.size();
+                accepted.clear();
+                queue.pass(5);
+            } else if (choice == 45) {
+                queue.failOver();
+                held.clear();
+                accepted.clear();
+            } else if (held.containsKey(worker)) {
+                List<Long> offsets = held.remove(worker);
+                List<Long> good = offsets.subList(0, choice < 55 ? random.nextInt(offsets.size()) : offsets.size());
+                assertThat(queue.settle(worker, Settlement.Kind.ACCEPT, good)).isEqualTo(Settled.OK);
+                accepted.addAll(good);
+                queue.core.release(worker, queue.time());
+            } else {
+                List<Long> got = queue.take(worker, 1 + random.nextInt(100));
+                got.stream()
+                        .collect(Collectors.groupingBy(offset -> keys.get(offset.intValue())))
+                        .forEach((key, run) -> {
+                            assertThat(run)
+                                    .isEqualTo(unconfirmed.get(key).stream()
+                                            .limit(run.size())
+                                            .toList());
+                            assertThat(held.values().stream().anyMatch(other -> other.contains(run.getFirst())))
+                                    .isFalse();
+                        });
+                if (!got.isEmpty()) {
+                    held.put(worker, got);
+                }
+            }
+        }
+        assertThat(queue.status().lag()).isZero();
+    }
+}

@@ -1,0 +1,228 @@
+package io.lograft.broker.queue.partition;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.queue.Holdup;
+import io.lograft.broker.queue.LeaseHolder;
+import io.lograft.broker.queue.LeasedSpan;
+import io.lograft.broker.queue.OffsetSpan;
+import io.lograft.broker.queue.QueueCommand;
+import io.lograft.broker.queue.Settled;
+import io.lograft.broker.queue.Settlement;
+import io.lograft.model.ErrorCode;
+import io.lograft.testing.TestSize;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+final class QueueLeasesTest {
+    private final DrivenQueue queue = DrivenQueue.unordered();
+    private final LeaseHolder one = DrivenQueue.kafka("one");
+    private final LeaseHolder two = DrivenQueue.kafka("two");
+
+    @Test
+    void aRecordThatIsHeldForGoodStopsNothingAndKeepsTheStateSmall() {
+        int count = TestSize.of(100_000, 1_000_000);
+        queue.log.appendMany(count, index -> null);
+        assertThat(queue.take(one, 1)).containsExactly(0L);
+
+        assertThat(queue.drain(two).size()).isEqualTo(count - 1);
+
+        assertThat(queue.storedBytes()).isLessThan(100);
+        assertThat(queue.status().lag()).isEqualTo(1);
+        assertThat(queue.status().startOffset()).isZero();
+    }
+
+    @Test
+    void anEmptyBatchIsInNoSpanAndIsNoLag() {
+        queue.log.append("a");
+        queue.log.appendEmpty(2_000_000_000);
+        queue.log.append("b");
+
+        assertThat(queue.take(one, 10)).containsExactly(0L, 2_000_000_001L);
+        assertThat(queue.status().lag()).isEqualTo(2);
+    }
+
+    @Test
+    void markersAndAbortedBatchesAreSkipped() {
+        queue.log.appendAborted("a", "b");
+        queue.log.appendMarker();
+        assertThat(queue.status().lag()).isZero();
+        queue.log.append("c");
+
+        assertThat(queue.drain(one)).containsExactly(3L);
+    }
+
+    @Test
+    void aReleasedRecordThatCompactionRemovesIsDone() {
+        queue.log.append("a");
+        queue.log.append("b", "c", "d");
+        queue.settle(one, Settlement.Kind.RETRY, queue.take(one, 10));
+        queue.log.compactAway(0);
+        queue.log.compactAway(2);
+
+        assertThat(queue.drain(two)).containsExactly(1L, 3L);
+        assertThat(queue.status().lag()).isZero();
+        assertThat(queue.status().expired()).isZero();
+    }
+
+    @Test
+    void whatTheLogStartPassesIsCountedUnlessItsWorkerFinishesIt() {
+        queue.log.append("accepted late", "returned late", "waiting", "ready");
+        queue.take(one, 3);
+        queue.core.settle(one, List.of(new Settlement(2, 2, Settlement.Kind.RETRY, 60_000, "")), queue.time());
+        queue.log.append("not scanned", "kept");
+        queue.log.startOffset = 5;
+        queue.pass(1);
+
+        assertThat(queue.settle(one, Settlement.Kind.ACCEPT, 0)).isEqualTo(Settled.OK);
+        assertThat(queue.settle(one, Settlement.Kind.RETRY, 1)).isEqualTo(Settled.OK);
+        queue.failOver();
+
+        assertThat(queue.drain(two)).containsExactly(5L);
+        assertThat(queue.status().expired()).isEqualTo(4);
+    }
+
+    @Test
+    void oneBadSpanSpoilsAllOfAKafkaWorkerAndOnlyItselfOfANativeOne() {
+        queue.log.append("a", "b", "c", "d");
+        LeaseHolder sdk = DrivenQueue.sdk("sdk");
+        queue.take(one, 2);
+        queue.take(sdk, 2);
+
+        assertThat(queue.settle(one, Settlement.Kind.ACCEPT, List.of(0L, 2L)).error())
+                .isEqualTo(ErrorCode.LEASE_LOST);
+        assertThat(queue.status().leased()).isEqualTo(4);
+        Settlement all = new Settlement(0, Long.MAX_VALUE - 1, Settlement.Kind.ACCEPT);
+        assertThat(queue.core.settle(sdk, List.of(all), queue.time()).lost())
+                .containsExactly(new OffsetSpan(0, 1), new OffsetSpan(4, Long.MAX_VALUE - 1));
+        assertThat(queue.status().leased()).isEqualTo(2);
+    }
+
+    @Test
+    void spansThatOverlapDescendOrHaveNoEndAreRefused() {
+        queue.log.append("a", "b");
+        queue.take(one, 2);
+
+        for (List<Long> offsets :
+                List.of(List.of(0L, 0L), List.of(1L, 0L), List.of(-1L), List.of(0L, Long.MAX_VALUE))) {
+            assertThat(queue.settle(one, Settlement.Kind.ACCEPT, offsets).error())
+                    .isEqualTo(ErrorCode.INVALID_REQUEST);
+        }
+        assertThat(queue.status().leased()).isEqualTo(2);
+    }
+
+    @Test
+    void aRenewedLeaseOutlastsTheOthers() {
+        queue.log.append("a", "b");
+        queue.take(one, 2);
+        queue.pass(DrivenQueue.LEASE_MS - 1);
+        queue.settle(one, Settlement.Kind.RENEW, 1);
+
+        assertThat(queue.pass(1)).isEqualTo(Map.of(one, List.of(new OffsetSpan(0, 0))));
+        assertThat(queue.lease(two, 10)).containsExactly(new LeasedSpan(0, 0, 2));
+    }
+
+    @Test
+    void aRenewedLeaseStillCountsFromItsDelivery() {
+        queue.log.append("a", "b");
+        queue.take(one, 1);
+        queue.pass(1_000);
+        queue.take(one, 1);
+        queue.pass(9_000);
+        queue.settle(one, Settlement.Kind.RENEW, List.of(0L, 1L));
+
+        assertThat(queue.run(new QueueCommand.Explain(Optional.empty())).holdups())
+                .extracting(Holdup::sinceMs)
+                .containsExactly(DrivenQueue.START_MS, DrivenQueue.START_MS + 1_000);
+    }
+
+    @Test
+    void theEndOfASessionLeavesTheRecordsOfTheMembersNextSession() {
+        queue.log.append("a", "b");
+        LeaseHolder again = DrivenQueue.kafka("one");
+        queue.take(one, 1);
+        queue.take(again, 1);
+
+        queue.core.release(one, queue.time());
+
+        assertThat(queue.take(two, 10)).containsExactly(0L);
+    }
+
+    @Test
+    void leasingStopsWhileTheStoreConfirmsNothing() {
+        queue.log.appendMany(10_000, index -> null);
+        queue.isStoring = false;
+
+        assertThat(queue.drain(one).size()).isBetween(2_000, 4_000);
+        assertThat(queue.core.isStored(queue.core.awaitedChange())).isFalse();
+        queue.write();
+        assertThat(queue.take(one, 1)).hasSize(1);
+    }
+
+    @Test
+    void aRecordThatKillsItsWorkersDiesAlone() {
+        queue.log.appendMany(100, index -> null);
+        Set<Long> accepted = new HashSet<>();
+
+        for (List<Long> got = queue.take(one, 100); !got.isEmpty(); got = queue.take(one, 100)) {
+            if (got.contains(37L)) {
+                queue.core.release(one, queue.time());
+            } else {
+                accepted.addAll(got);
+                queue.settle(one, Settlement.Kind.ACCEPT, got);
+            }
+        }
+
+        assertThat(accepted).hasSize(99);
+        assertThat(queue.status().dead()).isEqualTo(1);
+    }
+
+    @Test
+    void groupsHalveWhateverTheBatchesOfTheProducer() {
+        for (int batch = 0; batch < 8; batch++) {
+            queue.log.append("a");
+        }
+        List<Integer> sizes = new ArrayList<>();
+
+        for (int attempt = 1; attempt <= 5; attempt++) {
+            sizes.add(queue.take(one, 100).size());
+            queue.core.release(one, queue.time());
+        }
+
+        assertThat(sizes).containsExactly(8, 8, 8, 4, 1);
+    }
+
+    @Test
+    void aNewLeaderKnowsAcceptancesAttemptsAndPauses() {
+        queue.log.append("a", "b", "c");
+        queue.take(one, 3);
+        queue.settle(one, Settlement.Kind.ACCEPT, 0);
+        queue.core.settle(one, List.of(new Settlement(1, 1, Settlement.Kind.RETRY, 5_000, "")), queue.time());
+        queue.write();
+
+        queue.failOver();
+
+        assertThat(queue.lease(two, 10)).containsExactly(new LeasedSpan(2, 2, 1));
+        queue.pass(5_000);
+        assertThat(queue.lease(two, 10)).containsExactly(new LeasedSpan(1, 1, 2));
+    }
+
+    @Test
+    void offsetsThatAnUncleanElectionGivesToOtherRecordsAreDeliveredAgain() {
+        queue.log.append("a");
+        queue.log.append("b", "c");
+        queue.settle(one, Settlement.Kind.ACCEPT, queue.take(one, 2));
+        queue.log.truncateTo(1);
+        queue.log.append("x", "y");
+
+        queue.failOver();
+        queue.core.cutAt(1);
+
+        assertThat(queue.drain(two)).containsExactly(1L, 2L);
+    }
+}
