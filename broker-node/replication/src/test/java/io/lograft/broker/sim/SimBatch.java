@@ -15,7 +15,7 @@ import java.util.List;
 
 /** A batch as tests look at it: its header, and the texts in its records, which are unique in the whole run. */
 public record SimBatch(BatchHeader header, String payload) {
-    static final long TIMESTAMP_MS = 1_000;
+    public static final long TIMESTAMP_MS = 1_000;
     /** Between the texts of records. */
     static final String SEPARATOR = "+";
 
@@ -50,7 +50,7 @@ public record SimBatch(BatchHeader header, String payload) {
     }
 
     /** The batches in a buffer, whose position stays. */
-    static List<SimBatch> decode(ByteBuffer bytes) {
+    public static List<SimBatch> decode(ByteBuffer bytes) {
         List<SimBatch> batches = new ArrayList<>();
         int position = bytes.position();
         while (position < bytes.limit()) {
@@ -78,12 +78,12 @@ public record SimBatch(BatchHeader header, String payload) {
     }
 
     /** The outcome that this marker has. Its payload is the outcome and the number. */
-    Outcome markerOutcome() {
+    public Outcome markerOutcome() {
         return Outcome.valueOf(payload.substring(0, payload.indexOf(' ')));
     }
 
     /** False for a marker, and for a header that compaction has left. */
-    boolean hasRecordsOfTransaction() {
+    public boolean hasRecordsOfTransaction() {
         return header.isTransactional() && !header.isControl() && header.recordCount() > 0;
     }
 

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * <p>Replicas compact at different times, so their files differ. To the {@link SimChecker} they must look equal, which
  * is why this class also gives back the original batches that a compacted batch stands for.
  */
-final class CompactionChecker {
+public final class CompactionChecker {
     private record Origin(PartitionId partition, long baseOffset, int leaderEpoch) {}
 
     private final SimCluster cluster;
@@ -41,7 +41,7 @@ final class CompactionChecker {
     }
 
     /** The original batches of those that were read from an offset on. Without compaction they are the same. */
-    List<SimBatch> originals(PartitionId partition, long fromOffset, List<SimBatch> read) {
+    public List<SimBatch> originals(PartitionId partition, long fromOffset, List<SimBatch> read) {
         if (!cluster.compacts()) {
             return read;
         }
@@ -89,7 +89,7 @@ final class CompactionChecker {
     }
 
     /** No replica has removed a record at this offset or above. */
-    long compactedBelow(PartitionId partition) {
+    public long compactedBelow(PartitionId partition) {
         return compactedBelow.getOrDefault(partition, 0L);
     }
 
@@ -98,7 +98,7 @@ final class CompactionChecker {
     }
 
     /** A backup must have the table that its log had at the backup's end, unless compaction has run ahead of it. */
-    void verifyBackup(PartitionId partition, RemoteExtent extent, Stream<KeyedRecord> kept) {
+    public void verifyBackup(PartitionId partition, RemoteExtent extent, Stream<KeyedRecord> kept) {
         if (suspended.contains(partition) || extent.endOffset() < compactedBelow(partition)) {
             return;
         }

@@ -19,7 +19,7 @@ import java.util.SplittableRandom;
  *
  * @param value null for a tombstone
  */
-record KeyedRecord(long offset, String key, String value) {
+public record KeyedRecord(long offset, String key, String value) {
     /** These keys are written all the time, so whole batches are superseded. */
     private static final int HOT_KEYS = 8;
 
@@ -31,7 +31,7 @@ record KeyedRecord(long offset, String key, String value) {
         return of(batch.header().baseOffset(), batch.header().recordCount(), batch.payload());
     }
 
-    static List<KeyedRecord> of(long baseOffset, int count, String payload) {
+    public static List<KeyedRecord> of(long baseOffset, int count, String payload) {
         SplittableRandom random = new SplittableRandom(payload.hashCode());
         List<KeyedRecord> records = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
@@ -46,7 +46,7 @@ record KeyedRecord(long offset, String key, String value) {
         return encode(BatchOptions.idempotent(Compression.NONE, producerId, (short) 0, baseSequence), count, payload);
     }
 
-    static ByteBuffer encode(BatchOptions options, int count, String payload) {
+    public static ByteBuffer encode(BatchOptions options, int count, String payload) {
         BatchBuilder builder = new BatchBuilder(1 << 12);
         for (KeyedRecord record : of(0, count, payload)) {
             builder.append(SimBatch.TIMESTAMP_MS, bytes(record.key), bytes(record.value));
@@ -55,7 +55,7 @@ record KeyedRecord(long offset, String key, String value) {
     }
 
     /** The records that the batches in a buffer have now, without markers. */
-    static List<KeyedRecord> decode(ByteBuffer bytes) {
+    public static List<KeyedRecord> decode(ByteBuffer bytes) {
         List<KeyedRecord> found = new ArrayList<>();
         for (int at = bytes.position();
                 at < bytes.limit();

@@ -9,7 +9,7 @@ import java.util.Optional;
  * A deliberate mistake, to prove that the simulation finds such; made in test code at the edge of the real code. Each has
  * to break the invariant that it names within so many seeds, counted from 1.
  */
-enum Mutation {
+public enum Mutation {
     NONE(null, 0),
 
     // ---- disks and logs
@@ -256,12 +256,12 @@ enum Mutation {
     }
 
     /** Only requests that are late or repeated can show it, so its runs have many. */
-    boolean needsLateRequests() {
+    public boolean needsLateRequests() {
         return this == MARKER_NUMBERS_IGNORED || this == CONNECTIONS_NOT_COMPARED || this == DOUBT_SAID_AS_ABORT;
     }
 
     /** With key order, its runs would break another invariant first, or none. */
-    boolean concernsUnorderedQueues() {
+    public boolean concernsUnorderedQueues() {
         return this == QUEUE_STATE_NOT_AWAITED || this == SCAN_STOPS_AT_A_WINDOW;
     }
 

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Shows the {@link SimChecker} every step of one running replica. */
-final class ReplicaWatch implements Interceptor<ReplicaEvent, ReplicaEffect> {
+public final class ReplicaWatch implements Interceptor<ReplicaEvent, ReplicaEffect> {
     private final SimCluster cluster;
     private final SimProcess process;
     private final SimReplicaLog log;
@@ -143,7 +143,7 @@ final class ReplicaWatch implements Interceptor<ReplicaEvent, ReplicaEffect> {
     }
 
     /** Writes a batch with acks=all past the front, as a coordinator does. */
-    void produce(ByteBuffer batch, int leaderEpoch, SentSequences sent, Consumer<ProduceOutcome> answer) {
+    public void produce(ByteBuffer batch, int leaderEpoch, SentSequences sent, Consumer<ProduceOutcome> answer) {
         runtime.produce(new ProduceWork(
                 batch,
                 BatchHeader.read(batch, 0),
@@ -163,27 +163,27 @@ final class ReplicaWatch implements Interceptor<ReplicaEvent, ReplicaEffect> {
         return before;
     }
 
-    PartitionId partition() {
+    public PartitionId partition() {
         return runtime.id();
     }
 
-    SimLog content() {
+    public SimLog content() {
         return log.content();
     }
 
-    PartitionReplica core() {
+    public PartitionReplica core() {
         return core;
     }
 
-    PartitionRuntime runtime() {
+    public PartitionRuntime runtime() {
         return runtime;
     }
 
-    SimReplicaLog log() {
+    public SimReplicaLog log() {
         return log;
     }
 
-    SimProcess process() {
+    public SimProcess process() {
         return process;
     }
 

@@ -18,7 +18,7 @@ import java.util.Map;
  * One gRPC call between two processes. Each direction keeps its order. Messages wait while the link is cut, until the
  * keep-alive breaks the call; then those under way are lost, or arrive after their sender has seen the break.
  */
-final class SimCall<Q, R> extends ClientCall<Q, R> {
+public final class SimCall<Q, R> extends ClientCall<Q, R> {
     private static final long KEEPALIVE_MS = 1_500;
     private static final long STALL_CHECK_MS = 40;
     private static final int FULL_AT = 6;
@@ -45,7 +45,7 @@ final class SimCall<Q, R> extends ClientCall<Q, R> {
     private boolean isBroken;
     private boolean isFull;
 
-    SimCall(SimCluster cluster, MethodDescriptor<Q, R> method, SimProcess client, SimProcess server) {
+    public SimCall(SimCluster cluster, MethodDescriptor<Q, R> method, SimProcess client, SimProcess server) {
         this.cluster = cluster;
         this.world = cluster.world();
         this.network = cluster.network();

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** The invariants R1 to R8 and the promises P1 to P5, checked after every event of every replica. */
-final class SimChecker {
+public final class SimChecker {
 
     private record Position(long baseOffset, int epoch) {}
 
@@ -116,7 +116,7 @@ final class SimChecker {
         return truths.computeIfAbsent(partition, fresh -> new Truth());
     }
 
-    long committedEnd(PartitionId partition) {
+    public long committedEnd(PartitionId partition) {
         return truth(partition).committedEnd;
     }
 
@@ -126,13 +126,13 @@ final class SimChecker {
     }
 
     /** The committed batches that have records at this offset or above. */
-    List<SimBatch> committedFrom(PartitionId partition, long offset) {
+    public List<SimBatch> committedFrom(PartitionId partition, long offset) {
         return truth(partition).committed.values().stream()
                 .filter(batch -> batch.header().nextOffset() > offset)
                 .toList();
     }
 
-    long logStart(PartitionId partition) {
+    public long logStart(PartitionId partition) {
         return truth(partition).logStart;
     }
 
@@ -259,7 +259,7 @@ final class SimChecker {
         return truth.lostIn.containsKey(payload) || truth.forgotten.contains(payload);
     }
 
-    boolean isCommitted(PartitionId partition, SimBatch batch) {
+    public boolean isCommitted(PartitionId partition, SimBatch batch) {
         SimBatch committed = truth(partition).committed.get(batch.header().baseOffset());
         return committed != null
                 && committed.payload().equals(batch.payload())
@@ -478,7 +478,7 @@ final class SimChecker {
     }
 
     /** True also for a batch that was committed and then lost. */
-    boolean wasCommitted(PartitionId partition, SimBatch batch) {
+    public boolean wasCommitted(PartitionId partition, SimBatch batch) {
         Position position =
                 new Position(batch.header().baseOffset(), batch.header().leaderEpoch());
         return isCommitted(partition, batch)

@@ -1,5 +1,6 @@
 package io.lograft.broker.sim;
 
+import io.lograft.broker.sim.transaction.SimTransactionHost;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.PartitionId;
@@ -33,7 +34,7 @@ public final class SimClientLink {
      * @param isOfEarlierLeader the client has given it up, and the partition has had an election since it was sent
      */
     public record Arrival(SimProcess process, long connection, boolean isOfEarlierLeader) {
-        SimTransactionHost host() {
+        public SimTransactionHost host() {
             return process.transactions();
         }
     }
@@ -46,7 +47,7 @@ public final class SimClientLink {
     }
 
     /** From now on the client looks for a new leader only after it has closed the connection, or waited in vain. */
-    void stayUntilClosed() {
+    public void stayUntilClosed() {
         stayChance = 1;
     }
 

@@ -5,6 +5,11 @@ import io.lograft.broker.host.scrub.ScrubConfig;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.RetentionConfig;
+import io.lograft.broker.sim.queue.SimQueues;
+import io.lograft.broker.sim.tiering.SimTiering;
+import io.lograft.broker.sim.tiering.TieringChecker;
+import io.lograft.broker.sim.transaction.SimTransactions;
+import io.lograft.broker.sim.transaction.TransactionChecker;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;
@@ -104,7 +109,7 @@ public final class SimCluster {
         this(seed, mutation.workload(), mutation, traced);
     }
 
-    SimCluster(long seed, SimWorkload workload, Mutation mutation, boolean traced) {
+    public SimCluster(long seed, SimWorkload workload, Mutation mutation, boolean traced) {
         // Scrambled, as the first draws of neighbouring seeds are nearly the same.
         this(seed, new SimWorld(new SplittableRandom(seed).nextLong(), traced), workload, mutation, Optional.empty());
     }
@@ -179,7 +184,7 @@ public final class SimCluster {
     }
 
     /** The same with a test's own faults, which begin once the clients do. */
-    SimReport run(Runnable faults) {
+    public SimReport run(Runnable faults) {
         return TracedLog.during(world, () -> runThrough(faults));
     }
 
@@ -239,11 +244,11 @@ public final class SimCluster {
         world.runUntil(faultsEndMs);
     }
 
-    interface Condition {
+    public interface Condition {
         boolean holds();
     }
 
-    void await(String what, Condition condition) {
+    public void await(String what, Condition condition) {
         long limitMs = world.nowMs() + START_LIMIT_MS;
         while (!condition.holds()) {
             if (world.nowMs() > limitMs) {
@@ -293,14 +298,15 @@ public final class SimCluster {
     }
 
     /** Returns false if there is no controller, or too few brokers live. */
-    boolean createTopic(TopicId id, String name, int partitionCount, boolean isInternal) {
+    public boolean createTopic(TopicId id, String name, int partitionCount, boolean isInternal) {
         Map<String, String> settings = isInternal
                 ? Map.of(RetentionSettingTable.CLEANUP_POLICY.topicKey(), RetentionSettingTable.COMPACT)
                 : Map.of();
         return createTopic(id, name, partitionCount, isInternal, settings);
     }
 
-    boolean createTopic(TopicId id, String name, int partitionCount, boolean isInternal, Map<String, String> settings) {
+    public boolean createTopic(
+            TopicId id, String name, int partitionCount, boolean isInternal, Map<String, String> settings) {
         return quorum.administer(new MetadataCommand.CreateTopic(
                         id,
                         name,
@@ -316,7 +322,7 @@ public final class SimCluster {
     }
 
     /** Deletes the topic and makes it anew under the same name, as soon as that is possible; not where it has groups. */
-    void makeTopicAnew() {
+    public void makeTopicAnew() {
         if (partitions.isEmpty()
                 || hasGroups
                 || quorum.administer(new MetadataCommand.DeleteTopic(TOPIC, Optional.empty()))
@@ -403,7 +409,7 @@ public final class SimCluster {
         return transactions;
     }
 
-    TransactionChecker transactionChecker() {
+    public TransactionChecker transactionChecker() {
         return transactionChecker;
     }
 
@@ -427,7 +433,7 @@ public final class SimCluster {
         some.verifyAtRest();
     }
 
-    Optional<SimQueues> queues() {
+    public Optional<SimQueues> queues() {
         return queues;
     }
 
@@ -438,7 +444,7 @@ public final class SimCluster {
         awaitRest();
     }
 
-    Optional<SimTiering> tiering() {
+    public Optional<SimTiering> tiering() {
         return tiering;
     }
 
@@ -460,12 +466,12 @@ public final class SimCluster {
     }
 
     /** The time of a clock that is as far behind as any has been. */
-    long earliestWallMs() {
+    public long earliestWallMs() {
         return SimMachine.rightTimeMs(world) + clockAheadMsMin;
     }
 
     /** No clock has shown a later time than this. */
-    long latestWallMs() {
+    public long latestWallMs() {
         return SimMachine.rightTimeMs(world) + clockAheadMsMax;
     }
 
@@ -579,7 +585,7 @@ public final class SimCluster {
 
     // ---- parts
 
-    SimWorld world() {
+    public SimWorld world() {
         return world;
     }
 
@@ -591,11 +597,11 @@ public final class SimCluster {
         return quorum;
     }
 
-    SimChecker checker() {
+    public SimChecker checker() {
         return checker;
     }
 
-    SimWorkload workload() {
+    public SimWorkload workload() {
         return workload;
     }
 
@@ -603,7 +609,7 @@ public final class SimCluster {
         return tenant;
     }
 
-    Mutation mutation() {
+    public Mutation mutation() {
         return mutation;
     }
 
@@ -634,12 +640,12 @@ public final class SimCluster {
         return hasJournals;
     }
 
-    boolean changesSettings() {
+    public boolean changesSettings() {
         return changesSettings;
     }
 
     /** True where all may lose their power that have a committed record in their page caches only, and with it that record. */
-    boolean losesTails() {
+    public boolean losesTails() {
         return losesTails;
     }
 
@@ -668,18 +674,18 @@ public final class SimCluster {
     }
 
     /** Returns false if there is no controller, or no topic. */
-    boolean alterTopic(Map<String, String> set) {
+    public boolean alterTopic(Map<String, String> set) {
         return quorum.administer(new MetadataCommand.AlterTopic(TOPIC, new TreeMap<>(set), new TreeSet<>(), false))
                 .filter(reply -> reply.isOk())
                 .isPresent();
     }
 
-    RetentionConfig retention() {
+    public RetentionConfig retention() {
         return retention;
     }
 
     /** The least that is ever in force. */
-    int minimum() {
+    public int minimum() {
         return Math.min(minimum, replicasMin);
     }
 
@@ -687,11 +693,11 @@ public final class SimCluster {
         return cleanup;
     }
 
-    boolean compacts() {
+    public boolean compacts() {
         return workload.compacts();
     }
 
-    CompactionChecker compactions() {
+    public CompactionChecker compactions() {
         return compactions;
     }
 
@@ -699,7 +705,7 @@ public final class SimCluster {
         return machines.size();
     }
 
-    List<SimMachine> machines() {
+    public List<SimMachine> machines() {
         return machines;
     }
 
@@ -731,7 +737,7 @@ public final class SimCluster {
     }
 
     /** Those of the users' topic that is there now. */
-    List<PartitionId> userPartitions() {
+    public List<PartitionId> userPartitions() {
         return partitions;
     }
 
@@ -745,12 +751,12 @@ public final class SimCluster {
     }
 
     /** The partition as the quorum knows it now; empty once its replicas are deleted. */
-    Optional<PartitionImage> partitionImage(PartitionId partition) {
+    public Optional<PartitionImage> partitionImage(PartitionId partition) {
         return quorum.image().hostedPartition(partition);
     }
 
     /** For people, and unique: the how manieth topic of that name, and the partition. */
-    String nameOf(PartitionId partition) {
+    public String nameOf(PartitionId partition) {
         return partition.topic().low() + "." + partition.partition();
     }
 
@@ -767,11 +773,11 @@ public final class SimCluster {
         return isHealed;
     }
 
-    int freshClient() {
+    public int freshClient() {
         return nextClient++;
     }
 
-    boolean readsFromFollowers() {
+    public boolean readsFromFollowers() {
         return workload.readsFromFollowers();
     }
 

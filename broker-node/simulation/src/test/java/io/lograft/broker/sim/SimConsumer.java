@@ -1,6 +1,7 @@
 package io.lograft.broker.sim;
 
 import io.lograft.broker.replica.FetchVerdict;
+import io.lograft.broker.sim.tiering.TieringChecker;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.metadata.image.PartitionImage;

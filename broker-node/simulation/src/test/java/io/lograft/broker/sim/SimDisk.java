@@ -26,7 +26,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** One log directory's disk: files that lose in a power cut what was not forced. Outlives the processes. */
-final class SimDisk implements Disk {
+public final class SimDisk implements Disk {
     private static final String IDENTITY = "meta.properties";
     private static final String CLEAN = ".clean-shutdown";
     private static final String FAILED = "failed-boot-id";
@@ -146,7 +146,7 @@ final class SimDisk implements Disk {
         }
     }
 
-    void wipe() {
+    public void wipe() {
         files = new FaultyFileStore();
         files.drawFrom(numbers);
         files.clock(wallMs);

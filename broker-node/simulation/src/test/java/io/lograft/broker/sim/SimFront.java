@@ -40,7 +40,7 @@ import java.util.function.IntFunction;
  * The front of one process for simulated clients, with the real {@link ProduceIntake} and {@link PartitionReader} behind
  * it. A read takes one step: the replica is asked directly, and a barrier shows the quorum's newest image at once.
  */
-final class SimFront {
+public final class SimFront {
     private static final long PRODUCE_TIMEOUT_MS = 10_000;
     private static final int READ_BYTES_MAX = 2_000;
 
@@ -52,7 +52,7 @@ final class SimFront {
     private final ReadBuffers buffers = ReadBuffers.onHeap();
 
     /** What a consumer is told: batches, or a refusal. */
-    record Fetched(List<SimBatch> batches, AbortedBatches aborted, Optional<FetchVerdict.Refused> refusal) {}
+    public record Fetched(List<SimBatch> batches, AbortedBatches aborted, Optional<FetchVerdict.Refused> refusal) {}
 
     SimFront(SimCluster cluster, SimProcess process) {
         PartitionRegistry registry = process.member().registry();
@@ -78,15 +78,15 @@ final class SimFront {
         reader = new PartitionReader(registry, leaderships, judge, offsets, source);
     }
 
-    ProduceIntake.Environment intakes() {
+    public ProduceIntake.Environment intakes() {
         return intakes;
     }
 
-    LeaderOffsets offsets() {
+    public LeaderOffsets offsets() {
         return offsets;
     }
 
-    PartitionReader reader() {
+    public PartitionReader reader() {
         return reader;
     }
 
@@ -100,7 +100,7 @@ final class SimFront {
         accept(batch(partition, bytes, leaderEpoch, sent), answer);
     }
 
-    CompletableFuture<ProduceOutcome> produceInTransaction(
+    public CompletableFuture<ProduceOutcome> produceInTransaction(
             PartitionId partition, ByteBuffer bytes, String transactionalId, TransactionFlow flow) {
         CompletableFuture<ProduceOutcome> answer = new CompletableFuture<>();
         accept(batch(partition, bytes, -1, SentSequences.NONE).inTransaction(transactionalId, flow), answer::complete);
@@ -129,7 +129,7 @@ final class SimFront {
                         clientRack()));
     }
 
-    Fetched fetchCommitted(PartitionId partition, long offset) {
+    public Fetched fetchCommitted(PartitionId partition, long offset) {
         return fetch(
                 partition, new ReadStart(offset, -1, -1, ReadStart.Style.STREAM, Isolation.COMMITTED, clientRack()));
     }

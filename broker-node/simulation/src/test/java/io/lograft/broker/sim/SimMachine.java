@@ -41,16 +41,16 @@ public final class SimMachine {
                         .toList());
     }
 
-    int id() {
+    public int id() {
         return id;
     }
 
-    SimStorage storage() {
+    public SimStorage storage() {
         return storage;
     }
 
     /** Null while none runs. */
-    SimProcess process() {
+    public SimProcess process() {
         return process;
     }
 
@@ -58,7 +58,7 @@ public final class SimMachine {
         return process != null;
     }
 
-    Clock clock() {
+    public Clock clock() {
         int bootMs = 1_000 * id;
         return new Clock() {
             @Override
@@ -74,17 +74,17 @@ public final class SimMachine {
     }
 
     /** What its clock on the wall says. */
-    long ownWallMs() {
+    public long ownWallMs() {
         return rightTimeMs(world) + clockAheadMs;
     }
 
-    static long rightTimeMs(SimWorld world) {
+    public static long rightTimeMs(SimWorld world) {
         return WALL_MS + world.nowMs();
     }
 
     // ---- life and death
 
-    void start() {
+    public void start() {
         if (process != null || cluster.isLost()) {
             return;
         }
@@ -145,7 +145,7 @@ public final class SimMachine {
     }
 
     /** {@code loss} says for each disk how much it loses of what was not forced. */
-    void losePower(Supplier<Loss> loss) {
+    public void losePower(Supplier<Loss> loss) {
         if (process != null) {
             // Nobody sends a word: peers learn of it by silence, or when the machine answers again.
             end(world.between(0, 1_500));
@@ -187,7 +187,7 @@ public final class SimMachine {
         return areWritesStuck;
     }
 
-    void stickDisk() {
+    public void stickDisk() {
         isDiskStuck = true;
     }
 
@@ -195,7 +195,7 @@ public final class SimMachine {
         return isDiskStuck;
     }
 
-    void healDisk() {
+    public void healDisk() {
         fsyncMaxMs = FSYNC_MS_MAX;
         fsyncMinMs = 1;
         isDiskStuck = false;

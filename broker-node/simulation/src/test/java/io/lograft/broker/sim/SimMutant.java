@@ -9,6 +9,8 @@ import io.lograft.broker.replica.PartitionConfiguration.Member;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.ReplicaLog;
+import io.lograft.broker.sim.queue.SimQueues;
+import io.lograft.broker.sim.transaction.TransactionMistakes;
 import io.lograft.broker.statemachine.Driver;
 import io.lograft.model.BrokerId;
 import io.lograft.model.EpochStart;

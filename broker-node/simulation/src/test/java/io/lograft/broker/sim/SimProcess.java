@@ -20,6 +20,8 @@ import io.lograft.broker.log.io.DiskTimer;
 import io.lograft.broker.log.journal.LogJournal;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.ReplicaSettings;
+import io.lograft.broker.sim.queue.SimQueueHost;
+import io.lograft.broker.sim.transaction.SimTransactionHost;
 import io.lograft.broker.sim.world.SimThreads;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.transport.Dialer;
@@ -219,7 +221,7 @@ public final class SimProcess implements SimThreads.Processor {
         }
     }
 
-    boolean isPaused() {
+    public boolean isPaused() {
         return resumeAtMs > world.nowMs();
     }
 
@@ -307,7 +309,7 @@ public final class SimProcess implements SimThreads.Processor {
     }
 
     /** Null where no such replica runs. */
-    ReplicaWatch replica(PartitionId partition) {
+    public ReplicaWatch replica(PartitionId partition) {
         return watch.running().get(partition);
     }
 
@@ -315,7 +317,7 @@ public final class SimProcess implements SimThreads.Processor {
         return watch.running().values();
     }
 
-    SimMachine machine() {
+    public SimMachine machine() {
         return machine;
     }
 
@@ -336,7 +338,7 @@ public final class SimProcess implements SimThreads.Processor {
     }
 
     /** A tenant brings its own. */
-    SimFront front() {
+    public SimFront front() {
         return front.orElseThrow();
     }
 
@@ -346,7 +348,7 @@ public final class SimProcess implements SimThreads.Processor {
     }
 
     /** Only in runs with a queue. */
-    SimQueueHost queues() {
+    public SimQueueHost queues() {
         return queues.orElseThrow();
     }
 

@@ -16,7 +16,7 @@ import java.util.function.LongUnaryOperator;
  * The real log of one replica, with a second account of its batches: each append is read back and noted there, so that
  * whole logs can be compared at any time, also those of machines that are down.
  */
-final class SimReplicaLog {
+public final class SimReplicaLog {
     private static final int READ_BYTES = 1 << 16;
 
     private final PartitionLog log;
@@ -30,7 +30,7 @@ final class SimReplicaLog {
         this.content = content;
     }
 
-    PartitionLog real() {
+    public PartitionLog real() {
         return log;
     }
 
@@ -103,7 +103,7 @@ final class SimReplicaLog {
     }
 
     /** The batches in the files, from the log start on. */
-    List<ByteBuffer> bytes() {
+    public List<ByteBuffer> bytes() {
         List<ByteBuffer> read = new ArrayList<>();
         long offset = log.logStartOffset();
         while (offset < log.logEndOffset()) {

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * A machine's disks, with an account of the log of each replica on them: after a restart or a move that has to be there
  * again, unless a disk was damaged. Outlives the processes.
  */
-final class SimStorage {
+public final class SimStorage {
     private final SimWorld world;
     private final List<SimDisk> disks;
     /** The logs; as long as no process runs, the part of them that must have survived. */
@@ -52,7 +52,7 @@ final class SimStorage {
         this.disks = disks;
     }
 
-    List<SimDisk> disks() {
+    public List<SimDisk> disks() {
         return disks;
     }
 
@@ -83,7 +83,7 @@ final class SimStorage {
     }
 
     /** Null where the machine has no such log. */
-    SimLog content(PartitionId partition) {
+    public SimLog content(PartitionId partition) {
         return contents.get(partition);
     }
 
@@ -216,7 +216,7 @@ final class SimStorage {
     }
 
     /** The disk is about to be replaced, by an empty one or an old copy. */
-    void loseAllOn(SimDisk disk) {
+    public void loseAllOn(SimDisk disk) {
         wholeLoss = ++lossCount;
         for (PartitionId partition : partitionsOn(disk)) {
             deleted(partition, homes.get(partition));

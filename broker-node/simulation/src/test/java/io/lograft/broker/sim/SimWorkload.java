@@ -1,7 +1,7 @@
 package io.lograft.broker.sim;
 
 /** What the clients of a run write. Each workload has its own runs, so a new one changes no run of the others. */
-enum SimWorkload {
+public enum SimWorkload {
     /** Records without keys, which only retention and operators delete. */
     PLAIN,
     /** Values and tombstones of keys, in a compacted topic. */
@@ -35,7 +35,7 @@ enum SimWorkload {
         return this == FOLLOWER_READS || this == FOLLOWER_TRANSACTIONS;
     }
 
-    boolean compacts() {
+    public boolean compacts() {
         return this == COMPACTED
                 || this == BACKED_UP
                 || this == COMPACTED_QUEUES

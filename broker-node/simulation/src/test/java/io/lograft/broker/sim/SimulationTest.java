@@ -3,7 +3,8 @@ package io.lograft.broker.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.lograft.broker.sim.SimTransaction.Told;
+import io.lograft.broker.sim.queue.QueueChecker;
+import io.lograft.broker.sim.transaction.SimTransaction.Told;
 import io.lograft.broker.sim.world.SeedRange;
 import io.lograft.testing.TestSize;
 import org.junit.jupiter.api.Tag;

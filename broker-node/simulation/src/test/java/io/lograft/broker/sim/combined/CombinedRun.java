@@ -3,7 +3,7 @@ package io.lograft.broker.sim.combined;
 import io.lograft.broker.remote.RemoteLimits;
 import io.lograft.broker.remote.runtime.RemoteLogs;
 import io.lograft.broker.remote.store.MemoryStore;
-import io.lograft.broker.sim.SimBucket;
+import io.lograft.broker.sim.tiering.SimBucket;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;

@@ -1,13 +1,13 @@
-package io.lograft.broker.sim;
+package io.lograft.broker.sim.transaction;
 
 import io.lograft.record.TransactionMarker.Outcome;
 import java.util.Set;
 import java.util.TreeSet;
 
 /** One transaction as its producer knows it, and what the cluster has shown of its outcome so far. */
-final class SimTransaction {
+public final class SimTransaction {
     /** What a producer knows of the outcome. */
-    enum Told {
+    public enum Told {
         /** It has not asked for a commit, or the commit got a definite error. */
         NOT_COMMITTED,
         /** It has asked for a commit, and has no answer that tells. */

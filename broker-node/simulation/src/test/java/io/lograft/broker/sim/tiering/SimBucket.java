@@ -1,9 +1,10 @@
-package io.lograft.broker.sim;
+package io.lograft.broker.sim.tiering;
 
 import io.lograft.broker.remote.store.MemoryStore;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.StoreCalls;
 import io.lograft.broker.remote.store.StoreException;
+import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.world.SimWorld;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -1,6 +1,9 @@
-package io.lograft.broker.sim;
+package io.lograft.broker.sim.queue;
 
 import io.lograft.broker.queue.ScanRules;
+import io.lograft.broker.sim.KeyedRecord;
+import io.lograft.broker.sim.SimBatch;
+import io.lograft.broker.sim.SimWorkload;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.DecodedRecord;

@@ -1,4 +1,4 @@
-package io.lograft.broker.sim;
+package io.lograft.broker.sim.tiering;
 
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.EventLoop;
@@ -11,6 +11,8 @@ import io.lograft.broker.remote.store.BytePace;
 import io.lograft.broker.remote.store.MemoryStore;
 import io.lograft.broker.remote.store.StoreCalls;
 import io.lograft.broker.service.read.ReadSource;
+import io.lograft.broker.sim.SimCluster;
+import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.metadata.command.BrokerRef;
@@ -19,7 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Remote storage in one run: its settings, the troubles of its store, and an operator who turns it off and on. */
-final class SimTiering {
+public final class SimTiering {
     private static final String ENABLE = RemoteSettingTable.REMOTE_STORAGE.topicKey();
     private static final String COPY_DISABLE = RemoteSettingTable.REMOTE_COPY_DISABLED.topicKey();
     private static final String DELETE_ON_DISABLE = RemoteSettingTable.REMOTE_DELETE_ON_DISABLE.topicKey();
@@ -35,7 +37,7 @@ final class SimTiering {
     private final int localBytes;
 
     /** Objects and pages are small, so that a run has many. */
-    SimTiering(SimCluster cluster) {
+    public SimTiering(SimCluster cluster) {
         this.cluster = cluster;
         this.world = cluster.world();
         MemoryStore objects = new MemoryStore();
@@ -54,7 +56,7 @@ final class SimTiering {
         this.localBytes = world.between(1, 6_000);
     }
 
-    TieringChecker checker() {
+    public TieringChecker checker() {
         return checker;
     }
 
@@ -63,7 +65,7 @@ final class SimTiering {
     }
 
     /** In runs that change settings, a topic may have records before its uploads begin. */
-    Map<String, String> topicSettings() {
+    public Map<String, String> topicSettings() {
         return Map.of(
                 ENABLE,
                 Boolean.toString(!cluster.changesSettings() || world.chance(0.5)),
@@ -74,7 +76,7 @@ final class SimTiering {
     }
 
     /** Starts the uploads of a process, and returns its source for readers. */
-    ReadSource start(SimProcess process) {
+    public ReadSource start(SimProcess process) {
         BrokerSession session = process.member().session();
         EventLoop loop = process.threads().loop("remote", process.machine().clock());
         StoreCalls calls = bucket.callsOf(process);
@@ -93,7 +95,7 @@ final class SimTiering {
 
     // ---- faults
 
-    void begin() {
+    public void begin() {
         troubleTheStore();
         if (cluster.changesSettings()) {
             world.after(world.between(100, 4_000), this::turnOffOrOn);
@@ -125,17 +127,17 @@ final class SimTiering {
 
     // ---- the end
 
-    void heal() {
+    public void heal() {
         bucket.heal();
     }
 
     /** False while there is no controller. */
-    boolean turnOn() {
+    public boolean turnOn() {
         return cluster.alterTopic(ON);
     }
 
     /** What still has to be uploaded or deleted. */
-    Optional<SimulationFailure> unrest() {
+    public Optional<SimulationFailure> unrest() {
         return bucket.hasLateCalls()
                 ? Optional.of(new SimulationFailure("the store still has calls to carry out"))
                 : checker.unrest(localBytes);

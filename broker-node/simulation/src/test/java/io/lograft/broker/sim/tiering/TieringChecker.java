@@ -1,4 +1,4 @@
-package io.lograft.broker.sim;
+package io.lograft.broker.sim.tiering;
 
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.RetentionConfig;
@@ -13,6 +13,10 @@ import io.lograft.broker.remote.store.MemoryStore;
 import io.lograft.broker.remote.store.ThreadedStoreCalls;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.runtime.RemoteSpec;
+import io.lograft.broker.sim.KeyedRecord;
+import io.lograft.broker.sim.ReplicaWatch;
+import io.lograft.broker.sim.SimBatch;
+import io.lograft.broker.sim.SimCluster;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
@@ -36,7 +40,7 @@ import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 /** Compares the bucket and the replicas with the quorum's pointers, and with what was committed in each partition. */
-final class TieringChecker {
+public final class TieringChecker {
     /** Retention also counts the leader's batches that are not committed yet. Producers have no more in flight. */
     private static final int UNCOMMITTED_BYTES_MAX = 1_500;
 
@@ -88,11 +92,11 @@ final class TieringChecker {
         return tiers.computeIfAbsent(partition, fresh -> new Tier());
     }
 
-    long commits() {
+    public long commits() {
         return commits;
     }
 
-    long remoteEnd(PartitionId partition) {
+    public long remoteEnd(PartitionId partition) {
         return tier(partition).extent.endOffset();
     }
 
@@ -102,11 +106,11 @@ final class TieringChecker {
         tier(partition).mayDiscard = true;
     }
 
-    void deletionAsked(PartitionId partition, long beforeOffset) {
+    public void deletionAsked(PartitionId partition, long beforeOffset) {
         tier(partition).askedBelow = Math.max(tier(partition).askedBelow, beforeOffset);
     }
 
-    void deletionConfirmed(PartitionId partition, long beforeOffset) {
+    public void deletionConfirmed(PartitionId partition, long beforeOffset) {
         tier(partition).deletedBelow = Math.max(tier(partition).deletedBelow, beforeOffset);
         requireDeleted(partition);
     }
@@ -120,7 +124,7 @@ final class TieringChecker {
     }
 
     /** A reader is told that the partition starts here. */
-    void startTold(PartitionId partition, long offset) {
+    public void startTold(PartitionId partition, long offset) {
         if (offset > tier(partition).droppedBelow) {
             throw Invariant.KEPT_WITHIN_RETENTION.broken("a reader is told that " + name(partition) + " starts at "
                     + offset + ", not at " + tier(partition).droppedBelow);
@@ -128,13 +132,13 @@ final class TieringChecker {
     }
 
     /** True for an empty batch in the place of records that an ordinary topic dropped before its uploads began. */
-    boolean isFiller(PartitionId partition, SimBatch batch) {
+    public boolean isFiller(PartitionId partition, SimBatch batch) {
         return batch.header().recordCount() == 0 && batch.header().nextOffset() <= tier(partition).droppedBelow;
     }
 
     // ---- replicas
 
-    void localStartMoves(ReplicaWatch replica, long offset) {
+    public void localStartMoves(ReplicaWatch replica, long offset) {
         Tier tier = tier(replica.partition());
         RemoteSpec known = replica.runtime().remote().spec();
         boolean isOrdinary =
@@ -149,7 +153,7 @@ final class TieringChecker {
     }
 
     /** Only the quorum's present leader is judged, as a deposed one cannot know the remote end. */
-    void beginsToLead(ReplicaWatch replica, int epoch) {
+    public void beginsToLead(ReplicaWatch replica, int epoch) {
         boolean isPresent = cluster.partitionImage(replica.partition())
                 .filter(image -> image.leaderEpoch() == epoch)
                 .isPresent();
@@ -160,7 +164,7 @@ final class TieringChecker {
         }
     }
 
-    void asksToFollow(ReplicaWatch follower, ReplicaEffect.SendFollow follow) {
+    public void asksToFollow(ReplicaWatch follower, ReplicaEffect.SendFollow follow) {
         copiesFrom.put(
                 follower,
                 Optional.ofNullable(cluster.process(follow.leader().value()))
@@ -170,7 +174,7 @@ final class TieringChecker {
                         .orElse(0L));
     }
 
-    void appended(ReplicaWatch replica, SimBatch batch) {
+    public void appended(ReplicaWatch replica, SimBatch batch) {
         tier(replica.partition())
                 .appendedMs
                 .putIfAbsent(batch.header().baseOffset(), cluster.world().nowMs());
@@ -228,7 +232,7 @@ final class TieringChecker {
 
     // ---- the quorum
 
-    void committed(RemoteLogRecord pointer) {
+    public void committed(RemoteLogRecord pointer) {
         PartitionId partition = pointer.id();
         Tier tier = tier(partition);
         RemoteExtent before = tier.extent;

@@ -1,10 +1,13 @@
-package io.lograft.broker.sim;
+package io.lograft.broker.sim.tiering;
 
 import io.lograft.broker.log.retention.LocalLog;
 import io.lograft.broker.log.retention.RetainedSegment;
 import io.lograft.broker.remote.RemoteEffect;
 import io.lograft.broker.remote.RemoteEvent;
 import io.lograft.broker.replica.ReplicaEvent;
+import io.lograft.broker.sim.Mutation;
+import io.lograft.broker.sim.SimCluster;
+import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.statemachine.Driver;
 import io.lograft.broker.statemachine.Interceptor;
 import io.lograft.model.PartitionId;

@@ -1,5 +1,9 @@
-package io.lograft.broker.sim;
+package io.lograft.broker.sim.transaction;
 
+import io.lograft.broker.sim.SimBatch;
+import io.lograft.broker.sim.SimCluster;
+import io.lograft.broker.sim.SimFront;
+import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.metadata.image.PartitionImage;

@@ -1,10 +1,12 @@
-package io.lograft.broker.sim;
+package io.lograft.broker.sim.transaction;
 
 import io.lograft.broker.log.CommittedRead;
 import io.lograft.broker.log.LogRead;
 import io.lograft.broker.log.ReadLimit;
 import io.lograft.broker.log.state.AbortedTransaction;
-import io.lograft.broker.sim.SimTransaction.Told;
+import io.lograft.broker.sim.ReplicaWatch;
+import io.lograft.broker.sim.SimBatch;
+import io.lograft.broker.sim.transaction.SimTransaction.Told;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.model.PartitionId;
 import io.lograft.record.BatchHeader;
@@ -24,7 +26,7 @@ import java.util.function.Supplier;
  * takes the outcome of a batch from the committed marker behind it, and compares that with what producers, readers and
  * replicas are told. After an unclean election none of this is promised, and it checks nothing more.
  */
-final class TransactionChecker {
+public final class TransactionChecker {
     private static final ReadLimit READ_LIMIT = new ReadLimit(1 << 12, Integer.MAX_VALUE);
 
     private record Place(PartitionId partition, long baseOffset) {}
@@ -43,7 +45,7 @@ final class TransactionChecker {
     private boolean isSuspended;
 
     /** Something that was committed may be lost. */
-    void suspend() {
+    public void suspend() {
         isSuspended = true;
     }
 
@@ -69,14 +71,14 @@ final class TransactionChecker {
         compare(transaction, "its producer's answer");
     }
 
-    long count(Told told) {
+    public long count(Told told) {
         return transactions.stream().filter(one -> one.told == told).count();
     }
 
     // ---- logs
 
     /** A leader has committed the next batch of a partition. */
-    void committed(PartitionId partition, SimBatch batch) {
+    public void committed(PartitionId partition, SimBatch batch) {
         if (isSuspended || !batch.header().isTransactional()) {
             return;
         }
@@ -121,12 +123,12 @@ final class TransactionChecker {
     }
 
     /** The outcome of a batch of a transaction; null while it is open. */
-    Outcome outcomeOf(PartitionId partition, BatchHeader batch) {
+    public Outcome outcomeOf(PartitionId partition, BatchHeader batch) {
         return outcomes.get(new Place(partition, batch.baseOffset()));
     }
 
     /** Compares what a replica would show below its last stable offset with the markers. */
-    void verify(ReplicaWatch replica) {
+    public void verify(ReplicaWatch replica) {
         long stableOffset = replica.runtime().view().lastStableOffset();
         long offset = replica.log().real().logStartOffset();
         while (!isSuspended && offset < stableOffset) {
@@ -208,7 +210,7 @@ final class TransactionChecker {
     // ---- at the end
 
     /** Each committed transaction has all of its batches in those partitions that are still there. */
-    void verifyAtRest(List<PartitionId> partitions) {
+    public void verifyAtRest(List<PartitionId> partitions) {
         for (SimTransaction transaction : transactions) {
             for (String payload : transaction.isKnownAsCommitted() ? transaction.writes : Set.<String>of()) {
                 require(

@@ -1,4 +1,4 @@
-package io.lograft.broker.sim;
+package io.lograft.broker.sim.transaction;
 
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
@@ -9,7 +9,13 @@ import io.lograft.broker.participant.ProducerEpoch;
 import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.participant.TransactionalProducerIds;
 import io.lograft.broker.replica.ProduceOutcome;
+import io.lograft.broker.sim.ReplicaWatch;
+import io.lograft.broker.sim.SimCall;
+import io.lograft.broker.sim.SimClientLink;
 import io.lograft.broker.sim.SimClientLink.Arrival;
+import io.lograft.broker.sim.SimCluster;
+import io.lograft.broker.sim.SimMachine;
+import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.transaction.runtime.StoredIds;
 import io.lograft.model.InternalTopic;
@@ -35,7 +41,7 @@ import java.util.function.Function;
  * The workload of transactions: the internal topics, the producers of a few transactional ids, readers of records and
  * offsets, an operator who aborts, and late copies of what brokers ask each other.
  */
-final class SimTransactions {
+public final class SimTransactions {
     static final String GROUP = "readers";
 
     private static final TopicId STATE_TOPIC = new TopicId(1, 101);
@@ -71,7 +77,7 @@ final class SimTransactions {
     /** The last question about offsets was asked when all producers were gone, and none was pending. */
     private boolean areOffsetsSettled;
 
-    SimTransactions(SimCluster cluster) {
+    public SimTransactions(SimCluster cluster) {
         this.cluster = cluster;
         this.world = cluster.world();
         this.checker = cluster.transactionChecker();
@@ -87,7 +93,7 @@ final class SimTransactions {
     // ---- the beginning
 
     /** Those of the internal topics. */
-    List<PartitionId> partitions() {
+    public List<PartitionId> partitions() {
         return List.of(new PartitionId(STATE_TOPIC, 0), new PartitionId(STATE_TOPIC, 1), groupPartition());
     }
 
@@ -96,7 +102,7 @@ final class SimTransactions {
     }
 
     /** Returns false if that is not possible yet. */
-    boolean createTopics() {
+    public boolean createTopics() {
         return create(STATE_TOPIC, InternalTopic.TRANSACTIONS, SHARDS) && create(GROUP_TOPIC, InternalTopic.OFFSETS, 1);
     }
 
@@ -106,7 +112,7 @@ final class SimTransactions {
     }
 
     /** Gives the first id an epoch near the last one. Its coordinator is restarted, so that it reads the record. */
-    void ageFirstId() {
+    public void ageFirstId() {
         Id id = producers.keySet().iterator().next();
         cluster.await("a coordinator", () -> leaderOf(id.coordinator()).isPresent());
         ReplicaWatch leader = leaderOf(id.coordinator()).orElseThrow();
@@ -128,7 +134,7 @@ final class SimTransactions {
                 .filter(replica -> replica.core().isLeader());
     }
 
-    void begin() {
+    public void begin() {
         supervise();
         readOffsets(link(groupPartition()));
         world.after(world.between(0, 8_000), this::abortAny);
@@ -172,7 +178,7 @@ final class SimTransactions {
     }
 
     /** The longest time since one of the ids has last committed. */
-    long longestPauseMs() {
+    public long longestPauseMs() {
         return producers.keySet().stream()
                 .mapToLong(id -> world.nowMs() - committedMs.getOrDefault(id, 0L))
                 .max()
@@ -239,7 +245,7 @@ final class SimTransactions {
     }
 
     /** A broker sends admissions, markers and questions to another. They may reach it, or any other, again later. */
-    void consulted(int broker, ConsultRequest request) {
+    public void consulted(int broker, ConsultRequest request) {
         if (!cluster.isHealed() && world.chance(0.05 + 2 * mishapChance)) {
             int to = world.chance(0.8) ? broker : world.between(1, cluster.size());
             world.after(world.between(0, world.chance(0.7) ? 300 : LATE_MS_MAX), () -> repeat(to, request));
@@ -261,19 +267,19 @@ final class SimTransactions {
 
     // ---- the end
 
-    void stop() {
+    public void stop() {
         phase = Phase.DRAINING;
     }
 
     /** Each id is to commit one more transaction. */
-    void prove() {
+    public void prove() {
         phase = Phase.PROVING;
         areOffsetsSettled = false;
         unproven.addAll(producers.keySet());
     }
 
     /** What still hangs, if the partitions are at rest. */
-    Optional<String> unrest() {
+    public Optional<String> unrest() {
         if (!areProducersGone()) {
             return Optional.of("a producer waits for an answer, or cannot commit");
         }

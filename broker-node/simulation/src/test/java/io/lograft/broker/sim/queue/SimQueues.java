@@ -1,8 +1,13 @@
-package io.lograft.broker.sim;
+package io.lograft.broker.sim.queue;
 
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.queue.QueueCommand;
 import io.lograft.broker.queue.QueueStatus;
+import io.lograft.broker.sim.Mutation;
+import io.lograft.broker.sim.SimBatch;
+import io.lograft.broker.sim.SimClientLink;
+import io.lograft.broker.sim.SimCluster;
+import io.lograft.broker.sim.SimMachine;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;
@@ -28,9 +33,9 @@ import java.util.TreeSet;
  * The workload of a queue: its settings and topics, its workers, and an operator who watches it. In most runs one key
  * fails until the cluster has come to rest, and all other keys must be finished by then. Then the key is fixed.
  */
-final class SimQueues {
+public final class SimQueues {
     static final String QUEUE = "work";
-    static final PartitionId DEAD_LETTERS = new PartitionId(new TopicId(1, 103), 0);
+    public static final PartitionId DEAD_LETTERS = new PartitionId(new TopicId(1, 103), 0);
 
     private static final TopicId STATE_TOPIC = new TopicId(1, 101);
     private static final String DEAD_LETTER_TOPIC = "dlq.work";
@@ -53,7 +58,7 @@ final class SimQueues {
     private boolean hasStuckKey;
     private boolean isMended;
 
-    SimQueues(SimCluster cluster) {
+    public SimQueues(SimCluster cluster) {
         this.cluster = cluster;
         this.world = cluster.world();
         this.mutation = cluster.mutation();
@@ -71,12 +76,12 @@ final class SimQueues {
     // ---- the beginning
 
     /** Those of the store and of the dead letters. */
-    List<PartitionId> partitions() {
+    public List<PartitionId> partitions() {
         return List.of(new PartitionId(STATE_TOPIC, 0), new PartitionId(STATE_TOPIC, 1), DEAD_LETTERS);
     }
 
     /** Returns false if that is not possible yet. */
-    boolean create() {
+    public boolean create() {
         Map<String, String> deadLetters = Map.of(
                 "errors.deadletterqueue.group.enable", "true",
                 "cleanup.policy", "delete",
@@ -121,7 +126,7 @@ final class SimQueues {
     }
 
     /** Replaces the workers that die, and gives new partitions theirs. */
-    void supervise() {
+    public void supervise() {
         for (PartitionId partition : cluster.userPartitions()) {
             if (workers.putIfAbsent(partition, new ArrayList<>()) == null) {
                 watch(partition, link(partition));
@@ -141,14 +146,14 @@ final class SimQueues {
 
     // ---- records
 
-    ByteBuffer encode(long producerId, int baseSequence, int count, String payload) {
+    public ByteBuffer encode(long producerId, int baseSequence, int count, String payload) {
         List<QueuedRecord> records = sent.computeIfAbsent(
                 payload, first -> QueuedRecord.of(payload, count, SimMachine.rightTimeMs(world), cluster.workload()));
         return QueuedRecord.encode(
                 records, BatchOptions.idempotent(Compression.NONE, producerId, (short) 0, baseSequence));
     }
 
-    void committed(PartitionId partition, SimBatch batch) {
+    public void committed(PartitionId partition, SimBatch batch) {
         checker.committed(partition, batch.header().baseOffset(), sent.get(batch.payload()));
     }
 
@@ -179,7 +184,7 @@ final class SimQueues {
     // ---- the end
 
     /** The stuck key works again, and the operator ends its pause. */
-    void fixKey() {
+    public void fixKey() {
         hasStuckKey = false;
         isMended = true;
         statuses.clear();
@@ -187,7 +192,7 @@ final class SimQueues {
     }
 
     /** What is still open, if the partitions are at rest. */
-    Optional<SimulationFailure> unrest() {
+    public Optional<SimulationFailure> unrest() {
         for (PartitionId partition : cluster.userPartitions()) {
             QueueStatus status = statuses.getOrDefault(partition, QueueStatus.NOT_STARTED);
             long stuckCount = hasStuckKey ? checker.unfinishedCount(partition, this::isStuck) : 0;
@@ -201,7 +206,7 @@ final class SimQueues {
         return Optional.empty();
     }
 
-    void verifyAtRest() {
+    public void verifyAtRest() {
         int leader = cluster.partitionImage(DEAD_LETTERS).orElseThrow().leader();
         checker.verifyDeadLetters(
                 QueuedRecord.decode(cluster.process(leader)
@@ -217,7 +222,7 @@ final class SimQueues {
 
     // ---- parts
 
-    QueueChecker checker() {
+    public QueueChecker checker() {
         return checker;
     }
 

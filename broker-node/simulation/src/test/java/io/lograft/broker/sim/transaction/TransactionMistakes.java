@@ -1,4 +1,4 @@
-package io.lograft.broker.sim;
+package io.lograft.broker.sim.transaction;
 
 import io.lograft.broker.log.state.ProducerStatus;
 import io.lograft.broker.participant.TransactionDecision;
@@ -6,15 +6,17 @@ import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.RequiredAcks;
+import io.lograft.broker.sim.Mutation;
+import io.lograft.broker.sim.ReplicaWatch;
 import io.lograft.model.InternalTopic;
 import io.lograft.record.TransactionMarker.Outcome;
 
 /** The deliberate mistakes about transactions and other coordinators that are planted in the events and the log of a replica. */
-final class TransactionMistakes {
+public final class TransactionMistakes {
     private TransactionMistakes() {}
 
     /** The event that the replica gets instead. */
-    static ReplicaEvent deliver(Mutation mutation, ReplicaWatch replica, ReplicaEvent event) {
+    public static ReplicaEvent deliver(Mutation mutation, ReplicaWatch replica, ReplicaEvent event) {
         if (mutation == Mutation.HELD_TAKEN_FOR_ORPHAN
                 && event
                         instanceof
@@ -48,7 +50,7 @@ final class TransactionMistakes {
     }
 
     /** A producer as the leader sees it. */
-    static ProducerStatus seen(Mutation mutation, ProducerStatus real) {
+    public static ProducerStatus seen(Mutation mutation, ProducerStatus real) {
         return mutation == Mutation.MARKER_NUMBERS_IGNORED
                 ? new ProducerStatus(
                         real.producerId(),

@@ -1,4 +1,4 @@
-package io.lograft.broker.sim;
+package io.lograft.broker.sim.queue;
 
 import io.grpc.BindableService;
 import io.lograft.broker.app.member.ClusterMember;
@@ -15,6 +15,10 @@ import io.lograft.broker.queue.runtime.QueueLeaders;
 import io.lograft.broker.queue.runtime.QueueSettings;
 import io.lograft.broker.queue.service.QueueNames;
 import io.lograft.broker.queue.service.QueueWorker;
+import io.lograft.broker.sim.Mutation;
+import io.lograft.broker.sim.ReplicaWatch;
+import io.lograft.broker.sim.SimCluster;
+import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.transport.Destination;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.TopicDefaults;
@@ -30,7 +34,7 @@ import java.util.function.Consumer;
  * The real queues of one process, wired as in a broker. It shows the {@link QueueChecker} what they are asked and what
  * they answer. The mistakes that can be planted here are those of a front.
  */
-final class SimQueueHost {
+public final class SimQueueHost {
     private static final long MEMORY_BYTES = 64 << 20;
 
     private final SimCluster cluster;
@@ -38,7 +42,7 @@ final class SimQueueHost {
     private final Mutation mutation;
     private final QueueLeaders queues;
 
-    SimQueueHost(SimCluster cluster, SimProcess process) {
+    public SimQueueHost(SimCluster cluster, SimProcess process) {
         this.cluster = cluster;
         this.process = process;
         this.mutation = cluster.mutation();
@@ -75,7 +79,7 @@ final class SimQueueHost {
         member.session().addListener(queues::imageChanged);
     }
 
-    BindableService peerService() {
+    public BindableService peerService() {
         return queues.peerService();
     }
 

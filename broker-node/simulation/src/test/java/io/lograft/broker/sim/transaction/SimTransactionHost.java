@@ -1,4 +1,4 @@
-package io.lograft.broker.sim;
+package io.lograft.broker.sim.transaction;
 
 import io.grpc.BindableService;
 import io.lograft.broker.app.member.ClusterMember;
@@ -17,6 +17,9 @@ import io.lograft.broker.participant.TransactionFlow;
 import io.lograft.broker.participant.TransactionOverview;
 import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.participant.TransactionRequest;
+import io.lograft.broker.sim.Mutation;
+import io.lograft.broker.sim.SimCluster;
+import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.transaction.TransactionSettings;
 import io.lograft.broker.transaction.runtime.TransactionCoordinators;
@@ -38,7 +41,7 @@ import java.util.concurrent.TimeoutException;
  * The real coordinators of transactions and groups in one process, wired as in a broker, and the calls that clients make
  * to them. The mistakes that can be planted here are those of a front.
  */
-final class SimTransactionHost {
+public final class SimTransactionHost {
     private static final long BARRIER_WITHIN_MS = 2_000;
     private static final int BARRIER_CHECK_MS = 20;
 
@@ -50,7 +53,7 @@ final class SimTransactionHost {
     private final TransactionCoordination transactions;
     private final GroupCoordination groups;
 
-    SimTransactionHost(SimCluster cluster, SimProcess process) {
+    public SimTransactionHost(SimCluster cluster, SimProcess process) {
         this.cluster = cluster;
         this.world = cluster.world();
         this.process = process;
@@ -122,7 +125,7 @@ final class SimTransactionHost {
         }
     }
 
-    BindableService peerService() {
+    public BindableService peerService() {
         return coordinators.peerService();
     }
 

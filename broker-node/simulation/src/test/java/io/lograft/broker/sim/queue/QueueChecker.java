@@ -1,4 +1,4 @@
-package io.lograft.broker.sim;
+package io.lograft.broker.sim.queue;
 
 import io.lograft.broker.queue.Acquired;
 import io.lograft.broker.queue.Company;
@@ -8,7 +8,8 @@ import io.lograft.broker.queue.Settled;
 import io.lograft.broker.queue.Settlement;
 import io.lograft.broker.queue.Settlement.Kind;
 import io.lograft.broker.queue.WorkerKind;
-import io.lograft.broker.sim.SimQueueHost.Session;
+import io.lograft.broker.sim.SimCluster;
+import io.lograft.broker.sim.queue.SimQueueHost.Session;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.model.ErrorCode;
@@ -32,7 +33,7 @@ import java.util.stream.LongStream;
  * Checks the promises of a queue. It sees each request when it reaches a broker, and each answer when it leaves, so it
  * does not depend on what the network does with them.
  */
-final class QueueChecker {
+public final class QueueChecker {
     /** What has happened to one committed record. */
     private static final class Fate {
         final long offset;
@@ -104,7 +105,7 @@ final class QueueChecker {
     }
 
     /** An unclean election may have lost records, state or dead letters, so the queue only has to come to rest. */
-    void suspend() {
+    public void suspend() {
         isSuspended = true;
     }
 
@@ -384,11 +385,11 @@ final class QueueChecker {
                         || fate.offset < partition(id).keys.get(fate.record.key()).lastOffset);
     }
 
-    long confirmedCount() {
+    public long confirmedCount() {
         return byId.values().stream().filter(fate -> fate.confirmed != null).count();
     }
 
-    long deadLetterCount() {
+    public long deadLetterCount() {
         return byId.values().stream().filter(fate -> fate.hasDeadLetter).count();
     }
 

@@ -1,9 +1,15 @@
-package io.lograft.broker.sim;
+package io.lograft.broker.sim.tiering;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
+import io.lograft.broker.sim.Mutation;
+import io.lograft.broker.sim.SimCluster;
+import io.lograft.broker.sim.SimDisk;
+import io.lograft.broker.sim.SimMachine;
+import io.lograft.broker.sim.SimProcess;
+import io.lograft.broker.sim.SimWorkload;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.model.PartitionId;
 import java.util.Optional;

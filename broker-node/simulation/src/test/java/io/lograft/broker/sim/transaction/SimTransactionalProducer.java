@@ -1,4 +1,4 @@
-package io.lograft.broker.sim;
+package io.lograft.broker.sim.transaction;
 
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
@@ -7,8 +7,12 @@ import io.lograft.broker.participant.ProducerEpoch;
 import io.lograft.broker.participant.TransactionFlow;
 import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.replica.ProduceOutcome;
+import io.lograft.broker.sim.KeyedRecord;
+import io.lograft.broker.sim.Mutation;
+import io.lograft.broker.sim.SimClientLink;
 import io.lograft.broker.sim.SimClientLink.Arrival;
-import io.lograft.broker.sim.SimTransaction.Told;
+import io.lograft.broker.sim.SimCluster;
+import io.lograft.broker.sim.transaction.SimTransaction.Told;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;

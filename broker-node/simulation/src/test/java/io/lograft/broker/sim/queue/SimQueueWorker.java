@@ -1,4 +1,4 @@
-package io.lograft.broker.sim;
+package io.lograft.broker.sim.queue;
 
 import io.lograft.broker.queue.Acquired;
 import io.lograft.broker.queue.Company;
@@ -8,8 +8,12 @@ import io.lograft.broker.queue.Settled;
 import io.lograft.broker.queue.Settlement;
 import io.lograft.broker.queue.Settlement.Kind;
 import io.lograft.broker.queue.WorkerKind;
+import io.lograft.broker.sim.Mutation;
+import io.lograft.broker.sim.SimClientLink;
 import io.lograft.broker.sim.SimClientLink.Arrival;
-import io.lograft.broker.sim.SimQueueHost.Session;
+import io.lograft.broker.sim.SimCluster;
+import io.lograft.broker.sim.SimProcess;
+import io.lograft.broker.sim.queue.SimQueueHost.Session;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
