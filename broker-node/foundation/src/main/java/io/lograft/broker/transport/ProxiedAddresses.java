@@ -22,12 +22,7 @@ public final class ProxiedAddresses {
 
     private final Map<List<SocketAddress>, Origin> carried = new ConcurrentHashMap<>();
 
-    /** The client's address for the connection that the gRPC port has accepted with these two ends. */
-    public String hostOf(InetSocketAddress remote, InetSocketAddress local) {
-        return originOf(remote, local).getAddress().getHostAddress();
-    }
-
-    /** The same with the client's port. */
+    /** The client's address and port for the connection that the gRPC port has accepted with these two ends. */
     public InetSocketAddress originOf(InetSocketAddress remote, InetSocketAddress local) {
         return find(remote, local).map(Origin::address).orElse(remote);
     }
