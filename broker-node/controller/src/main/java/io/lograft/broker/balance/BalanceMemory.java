@@ -29,7 +29,7 @@ final class BalanceMemory {
     private final Map<BrokerId, Presence> presences = new HashMap<>();
     private final Map<PartitionId, Long> movedMs = new HashMap<>();
     private final Set<DirectoryId> relieved = new HashSet<>();
-    private boolean isEvening;
+    private boolean isRebalancing;
     private long outageMs = Long.MIN_VALUE;
 
     /** A broker has been available under one registration since that time, or unavailable. */
@@ -112,15 +112,15 @@ final class BalanceMemory {
     }
 
     /** True from when the load was found uneven until it is as even as it gets. */
-    boolean isEvening() {
-        return isEvening;
+    boolean isRebalancing() {
+        return isRebalancing;
     }
 
-    void beginEvening() {
-        isEvening = true;
+    void beginRebalance() {
+        isRebalancing = true;
     }
 
-    void endEvening() {
-        isEvening = false;
+    void endRebalance() {
+        isRebalancing = false;
     }
 }

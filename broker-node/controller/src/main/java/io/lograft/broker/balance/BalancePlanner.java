@@ -65,7 +65,7 @@ public final class BalancePlanner {
         DiskRelief.plan(layout);
         if (!Outage.isOn(layout)) {
             RackRepair.plan(layout, MoveReason.RACKS);
-            Evening.plan(layout);
+            LoadRebalance.plan(layout);
         }
         return layout;
     }

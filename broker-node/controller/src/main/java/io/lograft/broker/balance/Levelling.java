@@ -71,7 +71,7 @@ final class Levelling {
     }
 
     private boolean moveReplica(Scale scale, PlannedPartition partition) {
-        Burden one = partition.asReplica();
+        BrokerLoad one = partition.asReplica();
         List<PlannedBroker> target = partition.target();
         double[] pressures = new double[target.size()];
         Arrays.setAll(pressures, place -> scale.pressure(target.get(place), one, -1));
@@ -101,7 +101,7 @@ final class Levelling {
     }
 
     private boolean moveLeader(Scale scale, PlannedPartition partition) {
-        Burden one = partition.asLeadership();
+        BrokerLoad one = partition.asLeadership();
         PlannedBroker from = partition.target().getFirst();
         double pressureMax = scale.pressure(from, one, -1) - scale.gainMin(one);
         Optional<PlannedBroker> leader = partition.target().stream()

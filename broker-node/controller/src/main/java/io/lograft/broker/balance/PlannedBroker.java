@@ -20,8 +20,8 @@ final class PlannedBroker {
     private final BrokerReport report;
     private final List<PlannedDisk> disks = new ArrayList<>();
     private final boolean isTaker;
-    private Burden replicas = Burden.NONE;
-    private Burden leaderships = Burden.NONE;
+    private BrokerLoad replicas = BrokerLoad.NONE;
+    private BrokerLoad leaderships = BrokerLoad.NONE;
     private int heldCount;
     private int arrivalCount;
     private long arrivingBytes;
@@ -116,20 +116,20 @@ final class PlannedBroker {
         capacity = relativeCapacity;
     }
 
-    Burden replicas() {
+    BrokerLoad replicas() {
         return replicas;
     }
 
     /** Of the partitions whose preferred replica it has. */
-    Burden leaderships() {
+    BrokerLoad leaderships() {
         return leaderships;
     }
 
-    void carry(Burden replica, int times) {
+    void carry(BrokerLoad replica, int times) {
         replicas = replicas.plus(replica, times);
     }
 
-    void lead(Burden leadership, int times) {
+    void lead(BrokerLoad leadership, int times) {
         leaderships = leaderships.plus(leadership, times);
     }
 

@@ -22,8 +22,8 @@ final class PlannedPartition {
     private final List<Replica> replicas = new ArrayList<>();
     private final List<PlannedBroker> target = new ArrayList<>();
     private final long sizeBytes;
-    private final Burden asReplica;
-    private final Burden asLeadership;
+    private final BrokerLoad asReplica;
+    private final BrokerLoad asLeadership;
     private MoveReason reason = MoveReason.OPERATOR;
     private long throttleBytesPerSecond;
     private boolean isChanged;
@@ -75,8 +75,8 @@ final class PlannedPartition {
         });
         BrokerReport.Rates rates = memory.averageRates(id);
         sizeBytes = largest;
-        asReplica = new Burden((double) sizeBytes, rates.written(), 1);
-        asLeadership = new Burden(0, rates.written() + rates.read(), 1);
+        asReplica = new BrokerLoad((double) sizeBytes, rates.written(), 1);
+        asLeadership = new BrokerLoad(0, rates.written() + rates.read(), 1);
         replicas.forEach(replica -> replica.disk().expect(lackingBytes(replica)));
         book(1);
     }
@@ -113,11 +113,11 @@ final class PlannedPartition {
         return sizeBytes;
     }
 
-    Burden asReplica() {
+    BrokerLoad asReplica() {
         return asReplica;
     }
 
-    Burden asLeadership() {
+    BrokerLoad asLeadership() {
         return asLeadership;
     }
 

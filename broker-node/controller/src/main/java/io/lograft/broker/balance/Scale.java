@@ -13,28 +13,29 @@ final class Scale {
     private static final double TOLERANCE = 0.05;
 
     /** Clusters with less than this are not evened out by that measure as strongly. */
-    private static final Burden WHOLE_MIN = new Burden(10e6, 100e3, 1);
+    private static final BrokerLoad WHOLE_MIN = new BrokerLoad(10e6, 100e3, 1);
 
     /** A broker that is closer to its fair share than this is never out of balance, however small the share is. */
-    private static final Burden DEVIATION_MIN = new Burden(100e6, 1e6, 1.5);
+    private static final BrokerLoad DEVIATION_MIN = new BrokerLoad(100e6, 1e6, 1.5);
 
-    private final Function<PlannedBroker, Burden> burden;
+    private final Function<PlannedBroker, BrokerLoad> load;
     private final ToDoubleFunction<PlannedBroker> capacity;
-    private final Burden whole;
+    private final BrokerLoad whole;
     private final int brokerCount;
 
     private Scale(
             Layout layout,
-            Function<PlannedBroker, Burden> burden,
+            Function<PlannedBroker, BrokerLoad> load,
             ToDoubleFunction<PlannedBroker> capacity,
             MoveReason reason) {
-        this.burden = burden;
+        this.load = load;
         this.capacity = capacity;
         this.brokerCount = Math.max(1, layout.takers().size());
-        Burden sum = layout.brokers().stream().map(burden).reduce(Burden.NONE, (left, right) -> left.plus(right, 1));
+        BrokerLoad sum =
+                layout.brokers().stream().map(load).reduce(BrokerLoad.NONE, (left, right) -> left.plus(right, 1));
         // A new broker is filled without waiting for averages of the traffic, so the traffic must weigh nothing.
         double traffic = reason == MoveReason.NEW_BROKER ? Double.POSITIVE_INFINITY : sum.traffic();
-        this.whole = new Burden(
+        this.whole = new BrokerLoad(
                 Math.max(WHOLE_MIN.bytes(), sum.bytes()),
                 Math.max(WHOLE_MIN.traffic(), traffic),
                 Math.max(WHOLE_MIN.count(), sum.count()));
@@ -48,19 +49,19 @@ final class Scale {
         return new Scale(layout, PlannedBroker::leaderships, broker -> 1, reason);
     }
 
-    double weight(Burden one) {
+    double weight(BrokerLoad one) {
         return one.bytes() / whole.bytes() + one.traffic() / whole.traffic() + one.count() / whole.count();
     }
 
     /**
-     * How much a broker's burden presses on one more or one less of this kind. A move lowers the sum of the brokers'
+     * How much a broker's load presses on one more or one less of this kind. A move lowers the sum of the brokers'
      * squared shares by twice the difference between the pressures of giver and taker. That sum cannot fall for ever,
      * so every search for such moves ends.
      *
      * @param sign -1 for the broker that gives, 1 for the one that takes
      */
-    double pressure(PlannedBroker broker, Burden one, int sign) {
-        Burden own = burden.apply(broker);
+    double pressure(PlannedBroker broker, BrokerLoad one, int sign) {
+        BrokerLoad own = load.apply(broker);
         double byDisk = part(own.bytes(), one.bytes(), whole.bytes(), sign)
                 + part(own.count(), one.count(), whole.count(), sign);
         return byDisk / capacity.applyAsDouble(broker) + part(own.traffic(), one.traffic(), whole.traffic(), sign);
@@ -71,13 +72,13 @@ final class Scale {
     }
 
     /** The least difference of pressures that is worth a move. */
-    double gainMin(Burden one) {
+    double gainMin(BrokerLoad one) {
         return weight(one) * TOLERANCE / brokerCount;
     }
 
     /** True if the broker has more than its fair share by this fraction in any measure, or less for a negative one. */
     boolean isOff(PlannedBroker broker, double fraction) {
-        Burden own = burden.apply(broker);
+        BrokerLoad own = load.apply(broker);
         double share = capacity.applyAsDouble(broker) / brokerCount;
         return isOff(own.bytes(), whole.bytes() * share, fraction, DEVIATION_MIN.bytes())
                 || isOff(own.traffic(), whole.traffic() / brokerCount, fraction, DEVIATION_MIN.traffic())
@@ -96,6 +97,6 @@ final class Scale {
     /** As {@link #isOff}, by the count alone. */
     boolean isShortOrOver(PlannedBroker broker, double fraction) {
         double fair = whole.count() * capacity.applyAsDouble(broker) / brokerCount;
-        return isOff(burden.apply(broker).count(), fair, fraction, DEVIATION_MIN.count());
+        return isOff(load.apply(broker).count(), fair, fraction, DEVIATION_MIN.count());
     }
 }

@@ -10,7 +10,7 @@
  *   <li>{@code ReplicaHealing} replaces the replicas of dead and retiring brokers, and redirects stuck moves.
  *   <li>{@code DiskRelief} moves replicas off disks that are nearly full.
  *   <li>{@code RackRepair} separates replicas that share a rack.
- *   <li>{@code Evening} fills new brokers and evens out load.
+ *   <li>{@code LoadRebalance} fills new brokers and evens out load.
  * </ol>
  *
  * <p>No plan is stored. Each round starts from the state, so a new controller needs nothing from the last one. A

@@ -108,8 +108,9 @@ public final class ControllerNode implements AutoCloseable {
         this.loop = new EventLoop("controller", io.lograft.broker.concurrent.Clock.SYSTEM, 10_000, fatal);
         this.starter = new Workers("quorum-start", 1, fatal);
         BrokerProbe probe = new BrokerProbe(loop, channels, settings.probeTimeoutMs());
-        Hearing hearing = new Hearing(loop, judge -> transport.afterSocketsAreRead(() -> loop.execute(judge)));
-        this.runtime = new ControllerRuntime(self, loop, settings, probe, hearing, this::submit);
+        HeartbeatBarrier heartbeats =
+                new HeartbeatBarrier(loop, judge -> transport.afterSocketsAreRead(() -> loop.execute(judge)));
+        this.runtime = new ControllerRuntime(self, loop, settings, probe, heartbeats, this::submit);
         this.announcer = new VoterAnnouncer(loop, runtime::tellAll);
         runtime.greetWith(announcer::greeting);
         Registrations registrations = new Registrations(runtime, loop, probe, this::submit);

@@ -46,7 +46,7 @@ final class ControllerRuntime implements CommittedListener {
     private final EventLoop loop;
     private final ControllerSettings settings;
     private final BrokerProbe probe;
-    private final Hearing hearing;
+    private final HeartbeatBarrier heartbeats;
     private final Function<MetadataCommand, CompletableFuture<CommandReply>> commands;
     private final BrokerLiveness liveness;
     private final ClockSurvey clocks = new ClockSurvey();
@@ -70,14 +70,14 @@ final class ControllerRuntime implements CommittedListener {
             EventLoop loop,
             ControllerSettings settings,
             BrokerProbe probe,
-            Hearing hearing,
+            HeartbeatBarrier heartbeats,
             Function<MetadataCommand, CompletableFuture<CommandReply>> commands) {
         this.self = self;
         this.commands = commands;
         this.loop = loop;
         this.settings = settings;
         this.probe = probe;
-        this.hearing = hearing;
+        this.heartbeats = heartbeats;
         this.liveness = new BrokerLiveness(settings.liveness());
         this.proposals = CommandBatches.of(
                 loop, IsrProposal::partition, MetadataCommand.AlterIsr::new, this::submit, SessionPeer::refuseProposal);
@@ -209,7 +209,7 @@ final class ControllerRuntime implements CommittedListener {
                     .ifPresent(former ->
                             liveness.voterAnswered(former, loop.clock().nowMs()));
             if (liveness.nextDeadlineMs() <= loop.clock().nowMs()) {
-                hearing.whenAllIsHeard(this::fenceOverdue);
+                heartbeats.afterAllArrived(this::fenceOverdue);
             }
             return;
         }
@@ -266,7 +266,8 @@ final class ControllerRuntime implements CommittedListener {
     private void handOverIfUnreachable() {
         Quorum voting = quorum;
         boolean isLeading = isController && voting != null;
-        boolean isReached = !hearing.isHeldUp() && sessions.keySet().stream().anyMatch(broker -> !broker.equals(self));
+        boolean isReached =
+                !heartbeats.isHeldUp() && sessions.keySet().stream().anyMatch(broker -> !broker.equals(self));
         List<BrokerId> successors = isLeading && !isReached
                 ? voting.status().successors().stream()
                         .map(QuorumStatus.VoterStatus::broker)
@@ -279,7 +280,7 @@ final class ControllerRuntime implements CommittedListener {
                             + " ports; {}",
                     describeSelf(),
                     successors,
-                    hearing.isHeldUp()
+                    heartbeats.isHeldUp()
                             ? "a network thread of this broker is blocked, so check its disks"
                             : "check listeners and advertised.address of this broker");
             var unused = voting.handOver(HAND_OVER_MS);

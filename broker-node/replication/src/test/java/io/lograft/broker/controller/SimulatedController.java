@@ -30,7 +30,7 @@ public final class SimulatedController implements ControllerServiceApi.NodeFacts
     private final ControllerRuntime runtime;
     private final ControllerServiceApi service;
 
-    /** The quorum is empty for a broker that does not vote. {@code afterArrived} is as for {@link Hearing}. */
+    /** The quorum is empty for a broker that does not vote. {@code afterArrived} is as for {@link HeartbeatBarrier}. */
     public SimulatedController(
             BrokerSession session, EventLoop loop, Executor afterArrived, PeerChannels peers, Optional<Quorum> quorum) {
         this.quorum = quorum;
@@ -39,7 +39,8 @@ public final class SimulatedController implements ControllerServiceApi.NodeFacts
         BrokerProbe probe = new BrokerProbe(loop, peers, SETTINGS.probeTimeoutMs());
         Function<MetadataCommand, CompletableFuture<CommandReply>> commands =
                 command -> quorum.orElseThrow().submit(command);
-        runtime = new ControllerRuntime(self, loop, SETTINGS, probe, new Hearing(loop, afterArrived), commands);
+        runtime =
+                new ControllerRuntime(self, loop, SETTINGS, probe, new HeartbeatBarrier(loop, afterArrived), commands);
         quorum.ifPresent(runtime::quorumStarted);
         service =
                 new ControllerServiceApi(self, loop, runtime, new Registrations(runtime, loop, probe, commands), this);

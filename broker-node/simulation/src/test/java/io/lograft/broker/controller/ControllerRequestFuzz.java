@@ -43,7 +43,7 @@ public final class ControllerRequestFuzz {
                 loop,
                 ControllerSettings.of(LivenessSettings.of(9_000, 500), new LeaderReturnSettings(true, 5_000, 0)),
                 probe,
-                Hearing.perfect(loop),
+                new HeartbeatBarrier(loop, Runnable::run),
                 metadata::submit);
         runtime.onImage(metadata.image());
         runtime.becameController(1);

@@ -10,14 +10,14 @@ import java.util.Optional;
  * Fills new brokers, and evens out load if the mode asks for it. Both begin far from balance and end close to it, so a
  * cluster that hovers at one limit does not move for ever.
  */
-final class Evening {
+final class LoadRebalance {
     /** A broker counts as new if it lacks this part of its fair share of replicas or of bytes. */
     private static final double NEW_FRACTION = 0.5;
 
     private static final double BEGIN_FRACTION = 0.2;
     private static final double END_FRACTION = 0.1;
 
-    private Evening() {}
+    private LoadRebalance() {}
 
     static void plan(Layout layout) {
         Scale scale = Scale.ofReplicas(layout, MoveReason.NEW_BROKER);
@@ -136,18 +136,18 @@ final class Evening {
         MoveReason reason = MoveReason.UNEVEN_LOAD;
         if (isUneven(layout, Scale.ofLeaderships(layout, reason))
                 || isUneven(layout, Scale.ofReplicas(layout, reason))) {
-            memory.beginEvening();
+            memory.beginRebalance();
         }
         Levelling levelling = new Levelling(
                 layout,
                 reason,
                 layout.takers(),
                 (scale, from, to) -> scale.isOff(from, END_FRACTION) || scale.isOff(to, -END_FRACTION));
-        if (memory.isEvening()
+        if (memory.isRebalancing()
                 && !levelling.levelLeaders()
                 && !levelling.levelReplicas()
                 && layout.takers().stream().noneMatch(PlannedBroker::isReceiving)) {
-            memory.endEvening();
+            memory.endRebalance();
         }
     }
 

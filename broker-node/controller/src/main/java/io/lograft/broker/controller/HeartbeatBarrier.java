@@ -9,24 +9,19 @@ import java.util.function.LongConsumer;
  * logs, so a slow disk can hold them up. Silence therefore counts only up to a moment after which all these threads have
  * read their sockets. Owned by: controller loop.
  */
-final class Hearing {
+final class HeartbeatBarrier {
     private final EventLoop loop;
     private final Executor afterArrived;
     private boolean isWaiting;
 
     /** {@code afterArrived} runs a task on the loop, once that has handled all messages that have arrived by the call. */
-    Hearing(EventLoop loop, Executor afterArrived) {
+    HeartbeatBarrier(EventLoop loop, Executor afterArrived) {
         this.loop = loop;
         this.afterArrived = afterArrived;
     }
 
-    /** For a network that nothing holds up. */
-    static Hearing perfect(EventLoop loop) {
-        return new Hearing(loop, Runnable::run);
-    }
-
     /** Gives the present time to the judge, once all is heard that has arrived by now. Does nothing while a judge waits. */
-    void whenAllIsHeard(LongConsumer judge) {
+    void afterAllArrived(LongConsumer judge) {
         if (isWaiting) {
             return;
         }

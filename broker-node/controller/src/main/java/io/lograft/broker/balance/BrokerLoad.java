@@ -1,0 +1,15 @@
+package io.lograft.broker.balance;
+
+/**
+ * What replicas or leaderships cost their broker.
+ *
+ * @param traffic in bytes a second
+ */
+record BrokerLoad(double bytes, double traffic, double count) {
+    static final BrokerLoad NONE = new BrokerLoad(0, 0, 0);
+
+    BrokerLoad plus(BrokerLoad other, int times) {
+        return new BrokerLoad(
+                bytes + times * other.bytes, traffic + times * other.traffic, count + times * other.count);
+    }
+}
