@@ -12,7 +12,11 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 
-/** Reads and writes JSON as a stream of tokens, so that a body takes no more memory than its records. Pure. */
+/**
+ * Reads and writes JSON as a stream of tokens, so that a body takes no more memory than its records. Pure.
+ *
+ * <p>It uses Jackson because Gson's reader does not tell at which byte a value begins.
+ */
 final class JsonBodies {
     /** Without the detection of other encodings than UTF-8, a parser knows the byte at which each token begins. */
     private static final JsonFactory FACTORY = JsonFactory.builder()

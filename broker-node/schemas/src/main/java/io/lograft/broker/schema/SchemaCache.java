@@ -19,6 +19,8 @@ import java.util.function.LongSupplier;
  * <p>Each context of a registry has its own ids, so a schema is kept for its id and subject. It never changes, so
  * it does not expire. Failures are remembered for a while. Safe for use by
  * several threads: one fetches at a time, and cached schemas are served meanwhile.
+ *
+ * <p>Guava's cache limits either the count or the size of its entries, and this one needs both limits.
  */
 final class SchemaCache {
     static final int SCHEMAS_MAX = 1000;

@@ -15,6 +15,8 @@ import java.util.Map;
 /**
  * Keeps the parsed schemas that were used last, within a size. An import counts once however many of them share it, and
  * leaves with the last of them. Safe for use by several threads, and no lock is held while a schema is parsed.
+ *
+ * <p>Guava's cache gives each entry a fixed weight, so it cannot count a shared import once.
  */
 final class ParsedCache {
     /** A parsed schema takes about ten times its text. */

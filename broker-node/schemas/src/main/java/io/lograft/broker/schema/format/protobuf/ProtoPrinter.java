@@ -29,7 +29,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Prints a descriptor as .proto text that compiles to the same descriptor. */
+/**
+ * Prints a descriptor as .proto text that compiles to the same descriptor.
+ *
+ * <p>Protobuf's library has no such printer, and Wire's prints its own model of a schema and needs Kotlin's runtime.
+ */
 final class ProtoPrinter {
     private final FileDescriptorProto source;
     private final ProtoOptions options;
