@@ -91,10 +91,15 @@ final class LogContents {
                 .mapToLong(each -> each.retained().lastAppendMs())
                 .max()
                 .orElseThrow();
-        return ProducerStates.withoutOpenTransactions(
-                ProducerReplay.statesAt(files, segments, config.producerBudget(), end, appendedMs).entries().stream()
-                        .filter(entry -> producers().knows(entry.producerId()))
-                        .toList());
+        // Compaction may have removed the marker of a transaction that has ended since. One that is still open must be
+        // known to each later leader, or nobody would end it if its coordinator has lost it.
+        return ProducerReplay.statesAt(files, segments, config.producerBudget(), end, appendedMs).entries().stream()
+                .filter(entry -> producers().knows(entry.producerId()))
+                .map(entry -> entry.openOffset()
+                                == producers().status(entry.producerId()).openOffset()
+                        ? entry
+                        : entry.withoutOpenTransaction())
+                .toList();
     }
 
     /** Counts truncations, so that work begun before one is recognised as out of date. */

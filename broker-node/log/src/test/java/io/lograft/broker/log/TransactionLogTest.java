@@ -171,6 +171,19 @@ final class TransactionLogTest {
     }
 
     @Test
+    void aFollowerThatStartsOverKnowsAnOpenTransactionWhoseRecordsHaveExpired() throws IOException {
+        append(Transactions.batch(A, 5, 0, "k", "1"));
+        harness.log.advanceLogStart(1);
+        PartitionLog follower = LogHarness.created(new FaultyFileStore(), CONFIG).log;
+
+        Transactions.refill(follower, harness.log, nowMs);
+
+        assertThat(follower.openTransactions())
+                .extracting(ProducerStatus::producerId)
+                .containsExactly(A);
+    }
+
+    @Test
     void anAbortedBatchThatCompactionHasRemovedIsNotReadFromMemory() throws IOException {
         TailConfig lasting = new TailConfig(1 << 20, Duration.ofDays(1_000), new TailBudget(1 << 20));
         harness = LogHarness.created(new FaultyFileStore(), CONFIG.withTail(lasting));

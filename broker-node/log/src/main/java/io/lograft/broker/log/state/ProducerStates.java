@@ -82,6 +82,10 @@ public final class ProducerStates {
                     firstOpenOffset);
         }
 
+        public Entry withoutOpenTransaction() {
+            return with(appendedMs, markerNumber, NONE);
+        }
+
         public boolean hasBatch() {
             return lastOffset != NONE;
         }
@@ -413,9 +417,7 @@ public final class ProducerStates {
      * has one: compaction may have removed the marker of one that has none.
      */
     public static List<Entry> withoutOpenTransactions(List<Entry> entries) {
-        return entries.stream()
-                .map(entry -> entry.with(entry.appendedMs(), entry.markerNumber(), NONE))
-                .toList();
+        return entries.stream().map(Entry::withoutOpenTransaction).toList();
     }
 
     /** At most so many entries: all of each producer that is kept, and those that appended last are kept. */

@@ -28,6 +28,10 @@ public final class TracedLog extends TurboFilter {
         if (!WORLD.isBound()) {
             return FilterReply.NEUTRAL;
         }
+        if (format == null) {
+            // A logger is only asked whether its level is enabled.
+            return FilterReply.DENY;
+        }
         WORLD.get().trace(() -> level + " " + MessageFormatter.basicArrayFormat(format, values));
         return FilterReply.DENY;
     }
