@@ -110,7 +110,6 @@ public final class Producer implements AutoCloseable {
         };
         return new ProducerSettings(
                 sender,
-                options.lingersTogether() && sender.lingerMinMs() > 0,
                 acks,
                 options.compression(),
                 options.compressionLevel(),

@@ -34,12 +34,10 @@ import java.util.Objects;
  * @param deliveryTimeout after this time without acknowledgement, or without any broker, a record fails; 120 s
  * @param partitioner chooses the partitions of records that name none; by the key's hash, or one per batch
  * @param interceptor sees every record before it is sent; changes nothing
- * @param lingerMin how long a batch that is not full waits in any case, as with Kafka's {@code linger.ms}, in whole
- *     milliseconds; zero. Fewer batches save brokers CPU time and fsyncs, and compress better. {@code flush}, {@code
- *     close} and a full buffer end the wait. It counts towards {@code deliveryTimeout}, and must be shorter
- * @param lingersTogether when the {@code lingerMin} of one batch ends, the batches of all other partitions leave with
- *     it, as with Kafka's producer; false. Records that are spread over many partitions then take fewer requests and
- *     fsyncs, and wait less. A longer {@code linger} still holds
+ * @param lingerMin how long a batch that is not full waits for more records, as with Kafka's {@code linger.ms}, in
+ *     whole milliseconds; zero. Fewer batches save brokers CPU time and fsyncs, and compress better. When the wait of
+ *     one batch ends, those of all other partitions leave with it. {@code flush}, {@code close} and a full buffer end
+ *     the wait too. It counts towards {@code deliveryTimeout}, and must be shorter
  */
 public record ProducerOptions(
         Acks acks,
@@ -55,8 +53,7 @@ public record ProducerOptions(
         Duration deliveryTimeout,
         Partitioner partitioner,
         Interceptor interceptor,
-        Duration lingerMin,
-        boolean lingersTogether) {
+        Duration lingerMin) {
     private static final int BATCH_BYTES_MIN = 1 << 10;
     private static final int BATCH_BYTES_MAX = 8 << 20;
 
@@ -79,40 +76,6 @@ public record ProducerOptions(
                 lingerMin.compareTo(deliveryTimeout) < 0,
                 "with a deliveryTimeout of " + deliveryTimeout + ", lingerMin",
                 lingerMin);
-    }
-
-    /** For a producer whose partitions each linger on their own. */
-    public ProducerOptions(
-            Acks acks,
-            boolean isIdempotent,
-            Compression compression,
-            int compressionLevel,
-            int batchBytes,
-            Duration linger,
-            int inFlightMax,
-            long bufferBytes,
-            int recordBytesMax,
-            Duration blockTimeout,
-            Duration deliveryTimeout,
-            Partitioner partitioner,
-            Interceptor interceptor,
-            Duration lingerMin) {
-        this(
-                acks,
-                isIdempotent,
-                compression,
-                compressionLevel,
-                batchBytes,
-                linger,
-                inFlightMax,
-                bufferBytes,
-                recordBytesMax,
-                blockTimeout,
-                deliveryTimeout,
-                partitioner,
-                interceptor,
-                lingerMin,
-                false);
     }
 
     /** With a {@code lingerMin} of zero. */
@@ -213,7 +176,6 @@ public record ProducerOptions(
         private int batchBytes = 128 << 10;
         private Duration linger = Duration.ofMillis(5);
         private Duration lingerMin = Duration.ZERO;
-        private boolean lingersTogether;
         private int inFlightMax = SenderConfig.IN_FLIGHT_MAX;
         private long bufferBytes = 32L << 20;
         private int recordBytesMax = 8 << 20;
@@ -256,11 +218,6 @@ public record ProducerOptions(
 
         public Builder lingerMin(Duration value) {
             lingerMin = value;
-            return this;
-        }
-
-        public Builder lingerTogether(boolean value) {
-            lingersTogether = value;
             return this;
         }
 
@@ -314,8 +271,7 @@ public record ProducerOptions(
                     deliveryTimeout,
                     partitioner,
                     interceptor,
-                    lingerMin,
-                    lingersTogether);
+                    lingerMin);
         }
     }
 }

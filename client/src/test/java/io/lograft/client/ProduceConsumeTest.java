@@ -168,13 +168,29 @@ class ProduceConsumeTest {
         assertThat(batches).hasSize(2);
     }
 
+    /** A timer for each partition would make sixty requests. A stall of the test adds one for each broker. */
+    @Test
+    void theBatchesOfAllPartitionsLeaveWhenTheFirstLingerEnds() {
+        fake.createTopic("spread", 60);
+        Producer producer = cluster.producer(ProducerOptions.builder()
+                .idempotent(false)
+                .lingerMin(Duration.ofMillis(200))
+                .build());
+        List<CompletableFuture<RecordMetadata>> sent = new ArrayList<>();
+
+        for (int partition = 0; partition < 60; partition++) {
+            sent.add(producer.send(ProducerRecord.of("spread", "value").withPartition(partition)));
+        }
+        sent.forEach(CompletableFuture::join);
+
+        assertThat(fake.produceRequests.get()).isBetween(3, 30);
+    }
+
     @Test
     void partitionsThatLingerTogetherKeepTheirOrderAndNeedNoFlush() {
         fake.createTopic("spread", 7);
-        Producer producer = cluster.producer(ProducerOptions.builder()
-                .lingerMin(Duration.ofMillis(2))
-                .lingerTogether(true)
-                .build());
+        Producer producer = cluster.producer(
+                ProducerOptions.builder().lingerMin(Duration.ofMillis(2)).build());
         List<CompletableFuture<RecordMetadata>> sent = new ArrayList<>();
 
         for (int i = 0; i < 700; i++) {

@@ -55,7 +55,7 @@ public final class ProducerRuntime {
     private final Map<Integer, ProduceStream> streams = new HashMap<>();
     private final List<PartitionLane> lanes = new ArrayList<>();
 
-    /** The lanes that have opened a batch since the last linger ended, if they linger together. */
+    /** The lanes that have opened a batch since the last linger ended. They all leave when the next one ends. */
     private final Set<PartitionLane> lingering = new LinkedHashSet<>();
 
     private final List<Flush> flushes = new ArrayList<>();
@@ -205,7 +205,7 @@ public final class ProducerRuntime {
         isWakeScheduled.set(false);
         for (PartitionLane lane = woken.poll(); lane != null; lane = woken.poll()) {
             lane.clearWoken();
-            if (settings.lingersTogether()) {
+            if (lingers()) {
                 lingering.add(lane);
             }
             step(lane, SenderEvent.Wake.INSTANCE);
@@ -213,8 +213,12 @@ public final class ProducerRuntime {
         flushStreams();
     }
 
+    private boolean lingers() {
+        return settings.sender().lingerMinMs() > 0;
+    }
+
     private void onTimer(PartitionLane lane, long timeMs) {
-        if (settings.lingersTogether() && lane.sender.endsLingerAt(timeMs)) {
+        if (lingers() && lane.sender.endsLingerAt(timeMs)) {
             List<PartitionLane> leaving = List.copyOf(lingering);
             lingering.clear();
             leaving.forEach(each -> step(each, SenderEvent.OthersLeave.INSTANCE));

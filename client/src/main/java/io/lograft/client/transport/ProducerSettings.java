@@ -7,7 +7,6 @@ import io.lograft.record.Compression;
 /**
  * How a producer works.
  *
- * @param lingersTogether the end of one partition's least wait ends that of all others
  * @param batchBytes size that a batch does not pass before compression, unless by its first record
  * @param bufferBytes memory for records that wait to be acknowledged
  * @param blockMs how long adding a record may wait for memory or metadata
@@ -17,7 +16,6 @@ import io.lograft.record.Compression;
  */
 public record ProducerSettings(
         SenderConfig sender,
-        boolean lingersTogether,
         Acks acks,
         Compression compression,
         int compressionLevel,

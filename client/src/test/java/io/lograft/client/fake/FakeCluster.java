@@ -47,6 +47,9 @@ public final class FakeCluster implements AutoCloseable {
     /** What fetch positions said of the last record read, in the order in which they came. */
     public final List<Integer> lastReadEpochs = new CopyOnWriteArrayList<>();
 
+    /** The messages with batches that have arrived at any broker. */
+    public final AtomicInteger produceRequests = new AtomicInteger();
+
     long index = 1;
     long nextProducerId = 1000;
     /** Whether voter 2 stands still. */

@@ -106,6 +106,9 @@ final class FakeProduceService extends ProduceServiceGrpc.ProduceServiceImplBase
 
         @Override
         public void onNext(ProduceRequest request) {
+            if (request.getBatchesCount() > 0) {
+                cluster.produceRequests.incrementAndGet();
+            }
             synchronized (cluster) {
                 request.getBatchesList().forEach(this::onBatch);
             }

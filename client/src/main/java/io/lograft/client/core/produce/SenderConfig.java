@@ -11,7 +11,7 @@ package io.lograft.client.core.produce;
  * @param isAnswered false for acks=none: a batch counts as done once it was sent
  * @param namedId the id of a producer with a name, which goes with the sequences that the records bring along;
  *     {@link #NO_NAME} for others
- * @param lingerMinMs how long an open batch waits in any case
+ * @param lingerMinMs how long an open batch waits even then, unless the batches of other partitions leave
  */
 public record SenderConfig(
         int inFlightMax,
