@@ -97,11 +97,11 @@ class DamagedFilesTest {
         underLoad(() -> {
             awaitCheckpoints();
             List<String> reports = flipBitsUnderTheVictim();
-            readAll();
-            Eventually.holds(
-                    HEALING_MAX,
-                    () -> reports + " by broker " + VICTIM,
-                    () -> reports.stream().allMatch(brokers.said(VICTIM)::contains));
+            // The load may have read these batches a moment ago, and then the read cache serves them for a while.
+            Eventually.holds(HEALING_MAX, () -> reports + " by broker " + VICTIM, () -> {
+                readAll();
+                return reports.stream().allMatch(brokers.said(VICTIM)::contains);
+            });
         });
     }
 

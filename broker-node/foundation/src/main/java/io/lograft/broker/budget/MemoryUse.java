@@ -36,7 +36,9 @@ public enum MemoryUse {
     /** One user's share takes a gRPC request of 16 MiB. */
     LARGE_REQUESTS(Area.BUFFERS, 24, 8),
     LARGE_FRAMES(Area.BUFFERS, 4, 5),
-    KAFKA_FETCHES(Area.BUFFERS, 26, 20),
+    KAFKA_FETCHES(Area.BUFFERS, 26, 15),
+    /** The batches that consumers have read from files lately. It has a minimum outside this table. */
+    READ_CACHE(Area.BUFFERS, 0, 5),
     FETCHES_OF_BROKERS(Area.BUFFERS, 12, 6),
     RELAYED_RESPONSES(Area.BUFFERS, 12, 6),
     UNVERIFIED_BROKERS(Area.BUFFERS, 32, 8);

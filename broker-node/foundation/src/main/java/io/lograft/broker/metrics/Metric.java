@@ -132,6 +132,21 @@ public enum Metric {
             Type.COUNTER,
             "lograft_follower_fetched_bytes",
             "The part of those bytes that this broker sent as a follower."),
+    READ_CACHE_HITS(
+            Section.RECORDS,
+            Type.COUNTER,
+            "lograft_read_cache_hits",
+            "Reads of older batches that the read cache served, because another consumer had just read them."),
+    READ_CACHE_MISSES(
+            Section.RECORDS,
+            Type.COUNTER,
+            "lograft_read_cache_misses",
+            "Reads for consumers that went to a segment file, and were verified."),
+    READ_CACHE_LENT(
+            Section.RECORDS,
+            Type.GAUGE,
+            "lograft_read_cache_lent_bytes",
+            "The part of the read cache that is held by responses which have not been sent yet."),
     REPLICATED_BYTES(
             Section.RECORDS,
             Type.COUNTER,

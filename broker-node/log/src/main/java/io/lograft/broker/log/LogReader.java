@@ -1,23 +1,31 @@
 package io.lograft.broker.log;
 
+import io.lograft.broker.log.cache.BatchRun;
+import io.lograft.broker.log.cache.ReadCache;
+import io.lograft.broker.log.io.LogFile;
 import io.lograft.broker.log.state.BatchFrames;
 import io.lograft.record.BatchHeader;
-import io.lograft.record.BatchRewriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
- * Reads batches from one view of a log: from memory where they are there, else from the file, whose checksums are
- * verified then: a damaged batch must not go to followers, which would refuse it for ever, nor to consumers. Stateless.
+ * Reads batches from one view of a log: from its tail, from the {@link ReadCache}, or else from the file. What comes
+ * from the file is verified: a damaged batch must not go to followers, which would refuse it for ever, nor to consumers.
+ * Stateless.
  */
 final class LogReader {
     private static final int READ_ATTEMPTS = 5;
+
+    /**
+     * Under one version of a file, an offset always has the same batch. Compaction and a restart make other files, and
+     * a patch writes the bytes that were there before the damage. So the cache never has to be cleared.
+     */
+    private record FileVersion(LogFile file, long truncations) {}
 
     private LogReader() {}
 
@@ -46,8 +54,7 @@ final class LogReader {
         }
     }
 
-    static LogRead read(
-            LogView view, long offset, ReadLimit limit, long endOffsetExclusive, IntFunction<ByteBuffer> memory)
+    static LogRead read(LogView view, long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
             throws IOException {
         if (offset < view.logStartOffset() || offset > view.logEndOffset()) {
             return new LogRead.OutOfRange(view.logStartOffset(), view.logEndOffset());
@@ -56,12 +63,10 @@ final class LogReader {
         if (offset >= end) {
             return new LogRead.Batches(List.of(), offset, 0);
         }
-        LogRead.Batches fromMemory = readTail(view.tail(), offset, limit.bytesMax(), end);
-        if (fromMemory == null) {
-            return readFile(view, offset, limit, end, memory);
-        }
-        boolean isTooLarge = fromMemory.sizeBytes() > Math.max(limit.bytesMax(), limit.firstBatchBytesMax());
-        return isTooLarge ? new LogRead.Batches(List.of(), offset, 0) : fromMemory;
+        LogRead.Batches fromTail = readTail(view.tail(), offset, limit.bytesMax(), end);
+        LogRead.Batches read = fromTail != null ? fromTail : readSegment(view, offset, limit, end, memory);
+        boolean isTooLarge = read.sizeBytes() > Math.max(limit.bytesMax(), limit.firstBatchBytesMax());
+        return isTooLarge ? new LogRead.Batches(List.of(), offset, 0) : read;
     }
 
     static Optional<LogRead.Batches> readFromMemory(LogView view, long offset, int maxBytes) {
@@ -75,113 +80,73 @@ final class LogReader {
         if (entry == null) {
             return null;
         }
-        List<ByteBuffer> slices = new ArrayList<>();
-        long next = offset;
-        int size = 0;
-        while (entry != null && size < maxBytes && entry.baseOffset() < end) {
-            ByteBuffer bytes = entry.bytes();
-            int from = bytes.position() + (slices.isEmpty() ? positionOf(bytes, offset) : 0);
-            boolean isWhole = entry.nextOffset() <= end && bytes.limit() - from <= maxBytes - size;
-            int to = isWhole ? bytes.limit() : endOfBatches(bytes, from, maxBytes - size, end, slices.isEmpty());
-            if (to > from) {
-                next = to == bytes.limit()
-                        ? entry.nextOffset()
-                        : BatchHeader.read(bytes, to).baseOffset();
-                slices.add(bytes.slice(from, to - from));
-                size += to - from;
-            }
-            entry = to == bytes.limit() ? tail.at(++index) : null;
+        BatchGathering answer = new BatchGathering(offset, maxBytes, end);
+        while (entry != null && answer.wantsMore() && answer.take(entry.bytes(), entry.nextOffset())) {
+            entry = tail.at(++index);
         }
-        return new LogRead.Batches(fromOffset(slices, offset), next, size);
+        return answer.batches();
     }
 
-    /** Where the batch that holds the offset begins, relative to the buffer's position. */
-    private static int positionOf(ByteBuffer bytes, long offset) {
-        int position = bytes.position();
-        BatchHeader header = BatchHeader.read(bytes, position);
-        while (header.lastOffset() < offset) {
-            position += header.sizeBytes();
-            header = BatchHeader.read(bytes, position);
-        }
-        return position - bytes.position();
-    }
-
-    /** Where the last whole batch ends that fits into the size and below the end; the first one fits in any case. */
-    private static int endOfBatches(ByteBuffer bytes, int from, int maxBytes, long end, boolean isFirst) {
-        int position = from;
-        while (position + BatchHeader.SIZE_BYTES <= bytes.limit()) {
-            BatchHeader header = BatchHeader.read(bytes, position);
-            boolean isForced = isFirst && position == from;
-            boolean fits = header.sizeBytes() <= maxBytes - (position - from) || isForced;
-            boolean isWhole =
-                    header.sizeBytes() >= BatchHeader.SIZE_BYTES && header.sizeBytes() <= bytes.limit() - position;
-            if (!fits || !isWhole || header.nextOffset() > end) {
-                break;
-            }
-            position += header.sizeBytes();
-        }
-        return position;
-    }
-
-    private static LogRead.Batches readFile(
-            LogView view, long offset, ReadLimit limit, long end, IntFunction<ByteBuffer> memory) throws IOException {
+    /** Takes the runs that other readers have loaded, and loads the rest. The answer is the same either way. */
+    private static LogRead.Batches readSegment(
+            LogView view, long offset, ReadLimit limit, long end, ReadCache.Loan memory) throws IOException {
         SegmentView segment = view.segment(view.segmentOf(offset));
-        BatchScanner scanner = segment.seek(offset);
-        long position = scanner.position();
-        BatchHeader first = scanner.header();
-        if (first.sizeBytes() > limit.firstBatchBytesMax()) {
-            return new LogRead.Batches(List.of(), offset, 0);
+        FileVersion origin = new FileVersion(segment.log(), view.truncations());
+        BatchGathering answer = new BatchGathering(offset, limit.bytesMax(), end);
+        boolean mayFitMore;
+        do {
+            Optional<BatchRun> run = memory.find(origin, answer.nextOffset());
+            mayFitMore = run.isPresent() || answer.roomBytes() > memory.loadBytesMax();
+            if (run.isEmpty()) {
+                int firstBytesMax = answer.isEmpty() ? limit.firstBatchBytesMax() : answer.roomBytes();
+                ReadLimit rest = new ReadLimit(Math.min(answer.roomBytes(), memory.loadBytesMax()), firstBytesMax);
+                run = load(view, origin, answer.nextOffset(), rest, end, memory);
+            }
+            mayFitMore &=
+                    run.isPresent() && answer.take(run.get().bytes(), run.get().nextOffset());
+        } while (mayFitMore && answer.wantsMore() && answer.nextOffset() < segment.nextOffset());
+        return answer.batches();
+    }
+
+    /** Empty if the batch at the offset is too large, or reaches beyond the end. */
+    private static Optional<BatchRun> load(
+            LogView view, FileVersion origin, long offset, ReadLimit limit, long end, ReadCache.Loan memory)
+            throws IOException {
+        SegmentView segment = view.segment(view.segmentOf(offset));
+        BatchScanner first = segment.seek(offset);
+        int firstBytes = first.header().sizeBytes();
+        if (firstBytes > limit.firstBatchBytesMax()) {
+            return Optional.empty();
         }
-        int maxBytes = limit.bytesMax();
-        boolean isBeyondEnd = first.nextOffset() > end;
-        int wantedMax = isBeyondEnd ? first.sizeBytes() : Math.max(maxBytes, first.sizeBytes());
-        int wanted = (int) Math.min(wantedMax, segment.sizeBytes() - position);
-        ByteBuffer bytes = memory.apply(wanted);
-        int count = segment.log().read(bytes, position);
-        if (count < wanted) {
-            throw new CorruptLogException(segment.log().path(), position + count, offset, "the file is too short");
+        if (first.header().nextOffset() > end) {
+            // Its header may be the damaged part. It is not shared, because a truncation may be about to drop it.
+            readVerified(view, segment.log(), first, ByteBuffer.allocate(firstBytes), Long.MAX_VALUE);
+            return Optional.empty();
         }
-        bytes.flip();
-        // A batch that seems to end beyond the readable range is verified too: its header may be the damaged part.
-        int to = isBeyondEnd ? wanted : endOfBatches(bytes, 0, maxBytes, end, true);
-        bytes.limit(to);
+        int wanted = (int) Math.min(Math.max(limit.bytesMax(), firstBytes), segment.sizeBytes() - first.position());
+        return Optional.of(
+                memory.load(origin, wanted, target -> readVerified(view, segment.log(), first, target, end)));
+    }
+
+    /** Fills the buffer from the scanner's batch on, and verifies the whole batches in it that lie below the end. */
+    private static BatchRun readVerified(LogView view, LogFile file, BatchScanner from, ByteBuffer bytes, long end)
+            throws IOException {
+        BatchHeader first = from.header();
+        long position = from.position();
+        int count = file.read(bytes, position);
+        if (bytes.hasRemaining()) {
+            throw new CorruptLogException(file.path(), position + count, first.baseOffset(), "the file is too short");
+        }
+        bytes.flip().limit(BatchGathering.endOfBatches(bytes, 0, count, end, true));
         List<BatchHeader> headers = new ArrayList<>();
         String damage = BatchFrames.readAll(bytes, first.baseOffset(), first.leaderEpoch(), headers);
         if (damage != null) {
-            int sound = headers.stream().mapToInt(BatchHeader::sizeBytes).sum();
             long next =
                     headers.isEmpty() ? first.baseOffset() : headers.getLast().nextOffset();
-            throw new CorruptLogException(segment.log().path(), position + sound, next, damage);
+            throw new CorruptLogException(file.path(), position + BatchFrames.sizeBytes(headers), next, damage);
         }
-        requireEpochs(view, headers, segment.log().path(), position);
-        if (isBeyondEnd) {
-            return new LogRead.Batches(List.of(), offset, 0);
-        }
-        return new LogRead.Batches(
-                fromOffset(List.of(bytes), offset), headers.getLast().nextOffset(), to);
-    }
-
-    /**
-     * The empty batch that stands for compacted ones may begin before the offset at which a follower resumes: then it
-     * is cut to begin there.
-     */
-    private static List<ByteBuffer> fromOffset(List<ByteBuffer> slices, long offset) {
-        if (slices.isEmpty()) {
-            return slices;
-        }
-        ByteBuffer bytes = slices.getFirst();
-        BatchHeader first = BatchHeader.read(bytes, 0);
-        boolean isFiller = first.recordCount() == 0 && !first.hasProducer() && !first.isControl();
-        if (!isFiller || first.baseOffset() >= offset) {
-            return slices;
-        }
-        List<ByteBuffer> handedOut = new ArrayList<>();
-        handedOut.add(BatchRewriter.filler(offset, first.lastOffset(), first.leaderEpoch()));
-        if (bytes.limit() > first.sizeBytes()) {
-            handedOut.add(bytes.slice(first.sizeBytes(), bytes.limit() - first.sizeBytes()));
-        }
-        handedOut.addAll(slices.subList(1, slices.size()));
-        return handedOut;
+        requireEpochs(view, headers, file.path(), position);
+        return new BatchRun(first.baseOffset(), headers.getLast().nextOffset(), bytes);
     }
 
     /** The format's checksum does not cover the leader epoch, but the history of epochs has the expected value. */

@@ -3,6 +3,7 @@ package io.lograft.broker.log;
 import io.lograft.broker.budget.ProducerBudget;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.invariant.Check;
+import io.lograft.broker.log.cache.ReadCache;
 import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.log.compact.CompactionPolicy;
 import io.lograft.broker.log.config.LogConfig;
@@ -27,7 +28,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -187,25 +187,22 @@ public final class PartitionLog {
      * one, none that reaches beyond {@code endOffsetExclusive}.
      */
     public LogRead read(long offset, int maxBytes, long endOffsetExclusive) throws IOException {
-        return read(offset, maxBytes, endOffsetExclusive, ByteBuffer::allocate);
+        return read(offset, new ReadLimit(maxBytes, Integer.MAX_VALUE), endOffsetExclusive, ReadCache.unshared());
     }
 
-    /** The same, where batches from a file are read into a buffer that {@code memory} gives for their size. */
-    public LogRead read(long offset, int maxBytes, long endOffsetExclusive, IntFunction<ByteBuffer> memory)
-            throws IOException {
-        return read(offset, new ReadLimit(maxBytes, Integer.MAX_VALUE), endOffsetExclusive, memory);
-    }
-
-    /** The same, but reads nothing if the first batch is larger than the limit allows. */
-    public LogRead read(long offset, ReadLimit limit, long endOffsetExclusive, IntFunction<ByteBuffer> memory)
+    /**
+     * The same, but reads nothing if the first batch is larger than the limit allows. Batches from a file are shared
+     * with other readers, and are valid until the loan is closed.
+     */
+    public LogRead read(long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
             throws IOException {
         return LogReader.consistently(
                 contents::view, v -> LogReader.read(v, offset, limit, endOffsetExclusive, memory));
     }
 
     /** The same with the aborted transactions among the batches; the end must not be above the last stable offset. */
-    public CommittedRead readCommitted(
-            long offset, ReadLimit limit, long endOffsetExclusive, IntFunction<ByteBuffer> memory) throws IOException {
+    public CommittedRead readCommitted(long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
+            throws IOException {
         return LogReader.consistently(contents::view, view -> {
             LogRead read = LogReader.read(view, offset, limit, endOffsetExclusive, memory);
             long end = read instanceof LogRead.Batches batches ? batches.nextOffset() : offset;

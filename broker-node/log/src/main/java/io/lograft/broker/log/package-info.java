@@ -9,6 +9,6 @@
  *
  * <p>Only the {@code .log} files are truth; every other file can be lost and is rebuilt, except the partition's own
  * {@code partition.metadata}. Layouts: {@code docs/internals/format/segment.md}. Uses {@code log.io}, {@code
- * log.state}, {@code model} and {@code record}.
+ * log.state}, {@code log.cache}, {@code model} and {@code record}.
  */
 package io.lograft.broker.log;

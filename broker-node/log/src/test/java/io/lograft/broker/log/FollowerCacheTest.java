@@ -63,11 +63,7 @@ class FollowerCacheTest {
         log.appendAsFollower(message, 900);
         message.put(0, new byte[sent.remaining()]);
 
-        LogRead read = log.read(0, 1_000, 1, size -> {
-            throw new AssertionError("the file is read");
-        });
-
-        assertThat(((LogRead.Batches) read).slices()).containsExactly(sent);
+        assertThat(log.readFromMemory(0, 1_000).orElseThrow().slices()).containsExactly(sent);
     }
 
     @Test

@@ -43,6 +43,14 @@ final class LogArchitectureTest {
             .resideInAnyPackage("io.lograft.broker.log.io", "java..");
 
     @ArchTest
+    static final ArchRule THE_CACHE_KNOWS_NO_LOG = classes()
+            .that()
+            .resideInAPackage("io.lograft.broker.log.cache")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage("io.lograft.broker.log.cache", "java..");
+
+    @ArchTest
     static final ArchRule THE_JOURNAL_KNOWS_NO_LOG = classes()
             .that()
             .resideInAPackage("io.lograft.broker.log.journal")

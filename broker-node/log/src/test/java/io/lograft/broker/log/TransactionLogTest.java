@@ -5,6 +5,7 @@ import static io.lograft.record.TransactionMarker.Outcome.COMMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.log.Compactions.Seen;
+import io.lograft.broker.log.cache.ReadCache;
 import io.lograft.broker.log.compact.OffsetMap;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.TailBudget;
@@ -111,9 +112,9 @@ final class TransactionLogTest {
         append(Transactions.batch(A, 0, 0, "k", "a"), Transactions.batch(B, 0, 0, "k", "b"));
         append(Transactions.marker(B, 0, ABORT, 0), Transactions.marker(A, 0, ABORT, 0));
         ReadLimit one = new ReadLimit(1, Integer.MAX_VALUE);
-        assertThat(harness.log.readCommitted(0, one, 4, ByteBuffer::allocate).aborted())
+        assertThat(harness.log.readCommitted(0, one, 4, ReadCache.unshared()).aborted())
                 .containsExactly(new AbortedTransaction(A, 0, 3, 4));
-        assertThat(harness.log.readCommitted(2, one, 4, ByteBuffer::allocate).aborted())
+        assertThat(harness.log.readCommitted(2, one, 4, ReadCache.unshared()).aborted())
                 .containsExactly(new AbortedTransaction(B, 1, 2, 0), new AbortedTransaction(A, 0, 3, 4));
     }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.log.Compactions.Seen;
+import io.lograft.broker.log.cache.ReadCache;
 import io.lograft.broker.log.state.AbortedTransaction;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
@@ -44,7 +45,7 @@ final class Transactions {
         List<Seen> seen = new ArrayList<>();
         for (long next = from; next < end; ) {
             CommittedRead read =
-                    log.readCommitted(next, new ReadLimit(maxBytes, Integer.MAX_VALUE), end, ByteBuffer::allocate);
+                    log.readCommitted(next, new ReadLimit(maxBytes, Integer.MAX_VALUE), end, ReadCache.unshared());
             LogRead.Batches batches = (LogRead.Batches) read.read();
             if (batches.nextOffset() == next) {
                 // The batch reaches over the end.

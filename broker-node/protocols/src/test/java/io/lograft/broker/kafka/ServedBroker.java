@@ -113,6 +113,11 @@ public final class ServedBroker implements AutoCloseable {
         return queues;
     }
 
+    /** The memory of the read cache that answers hold. */
+    public long lentBytes() {
+        return broker.buffers().lentBytes();
+    }
+
     public FuzzedMetadata metadata() {
         return metadata;
     }

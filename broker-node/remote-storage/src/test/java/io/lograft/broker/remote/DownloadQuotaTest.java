@@ -33,7 +33,7 @@ final class DownloadQuotaTest {
         long second = chunks.get(1).baseOffset();
         ReadCursor early = broker.open(chunks.get(2).baseOffset());
         early.look();
-        early.read(300, Integer.MAX_VALUE, ReadBuffers.onHeap().loan());
+        early.read(300, Integer.MAX_VALUE, ReadBuffers.unpooled().loan());
         broker.settle();
         ReadCursor late = broker.open(0);
         assertThat(broker.drain(late)).isEmpty();

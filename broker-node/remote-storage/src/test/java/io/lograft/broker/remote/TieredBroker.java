@@ -185,7 +185,8 @@ public final class TieredBroker implements Clock {
                 id -> new Leaderships.Absence(ErrorCode.NOT_LEADER, "elsewhere", Optional.of(SELF.id()), leaderEpoch());
         LeadershipBarrier barrier = () -> CompletableFuture.completedFuture(null);
         offsets = new LeaderOffsets(registry, leaderships, barrier, partition -> loop, reads.times());
-        reader = new PartitionReader(registry, leaderships, new ReadJudge(leaderships, barrier), offsets, reads);
+        reader = new PartitionReader(
+                registry, leaderships, new ReadJudge(leaderships, barrier), offsets, reads, ReadBuffers.unpooled());
         openDisk();
         apply(List.of(
                 new MetadataRecord.ClusterRecord("cluster", MetadataVersion.LATEST),
@@ -550,7 +551,7 @@ public final class TieredBroker implements Clock {
         List<Long> read = new ArrayList<>();
         while (cursor.look()) {
             ReadCursor.Batches batches =
-                    cursor.read(300, Integer.MAX_VALUE, ReadBuffers.onHeap().loan());
+                    cursor.read(300, Integer.MAX_VALUE, ReadBuffers.unpooled().loan());
             for (ByteBuffer slice : batches.aborted().emptiedIn(batches.slices())) {
                 for (BatchReader each = BatchReader.over(slice); each.advance(); ) {
                     if (each.batch().recordCount() > 0 && !each.batch().header().isControl()) {

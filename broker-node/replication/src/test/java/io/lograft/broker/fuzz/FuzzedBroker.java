@@ -29,6 +29,7 @@ import io.lograft.broker.service.LeadershipBarrier;
 import io.lograft.broker.service.Leaderships;
 import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.read.PartitionReader;
+import io.lograft.broker.service.read.ReadBuffers;
 import io.lograft.broker.service.read.ReadJudge;
 import io.lograft.broker.service.read.ReadSource;
 import io.lograft.broker.transport.PeerChannels;
@@ -84,6 +85,7 @@ public final class FuzzedBroker implements AutoCloseable {
     private static final FaultyFileStore DISK = disk();
 
     private final FuzzedLoop loop = new FuzzedLoop();
+    private final ReadBuffers buffers = new ReadBuffers(2 << 20);
     private final PartitionRegistry registry = new PartitionRegistry();
     private final ReplicationServer followers = new ReplicationServer(() -> CLUSTER, registry);
     private final Workers storage = new Workers("storage", 1, loop::broke);
@@ -263,7 +265,13 @@ public final class FuzzedBroker implements AutoCloseable {
                 leaderships,
                 new ReadJudge(leaderships, barrier),
                 new LeaderOffsets(registry, leaderships, barrier, loop()),
-                source);
+                source,
+                buffers);
+    }
+
+    /** The memory of all its readers. */
+    public ReadBuffers buffers() {
+        return buffers;
     }
 
     ReplicationServer followers() {

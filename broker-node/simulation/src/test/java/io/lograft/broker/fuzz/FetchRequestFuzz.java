@@ -5,7 +5,6 @@ import io.lograft.broker.api.fetch.FetchBacklog;
 import io.lograft.broker.api.fetch.FetchServiceApi;
 import io.lograft.broker.api.fetch.FetchSession;
 import io.lograft.broker.metrics.BrokerMetrics;
-import io.lograft.broker.service.read.ReadBuffers;
 import io.lograft.broker.service.read.ReadSource;
 
 /** What consumers send, from the bytes to the log of a leader and back. See {@link FuzzedService}. */
@@ -22,7 +21,6 @@ public final class FetchRequestFuzz {
                                 broker.reader(new NothingElse(), ReadSource.LOCAL),
                                 new NothingElse(),
                                 BrokerMetrics.NONE,
-                                ReadBuffers.onHeap(),
                                 new FetchBacklog(1 << 30)),
                         broker.loops());
                 new FuzzedService(service.bindService(), broker::settle).call(input);

@@ -4,6 +4,7 @@ import io.lograft.broker.app.member.ImageFacts;
 import io.lograft.broker.log.CommittedRead;
 import io.lograft.broker.log.LogRead;
 import io.lograft.broker.log.ReadLimit;
+import io.lograft.broker.log.cache.ReadCache;
 import io.lograft.broker.participant.TransactionFlow;
 import io.lograft.broker.replica.FetchVerdict;
 import io.lograft.broker.replica.ProduceOutcome;
@@ -34,7 +35,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
 
 /**
  * The front of one process for simulated clients, with the real {@link ProduceIntake} and {@link PartitionReader} behind
@@ -49,7 +49,7 @@ public final class SimFront {
     private final ProduceIntake.Environment intakes;
     private final LeaderOffsets offsets;
     private final PartitionReader reader;
-    private final ReadBuffers buffers = ReadBuffers.onHeap();
+    private final ReadBuffers buffers = ReadBuffers.unpooled();
 
     /** What a consumer is told: batches, or a refusal. */
     public record Fetched(List<SimBatch> batches, AbortedBatches aborted, Optional<FetchVerdict.Refused> refusal) {}
@@ -75,7 +75,7 @@ public final class SimFront {
                 .map(run -> run.start(process))
                 .orElseGet(() -> new MistakenSource(cluster.mutation()));
         offsets = new LeaderOffsets(registry, leaderships, barrier, Runnable::run);
-        reader = new PartitionReader(registry, leaderships, judge, offsets, source);
+        reader = new PartitionReader(registry, leaderships, judge, offsets, source, buffers);
     }
 
     public ProduceIntake.Environment intakes() {
@@ -199,8 +199,7 @@ public final class SimFront {
         }
 
         @Override
-        public LogRead read(
-                PartitionRuntime partition, long offset, ReadLimit size, long limit, IntFunction<ByteBuffer> memory)
+        public LogRead read(PartitionRuntime partition, long offset, ReadLimit size, long limit, ReadCache.Loan memory)
                 throws IOException {
             boolean isUnlimited = mutation == Mutation.READS_ABOVE_THE_LIMIT
                     || (mutation == Mutation.FOLLOWER_SERVES_ITS_WHOLE_LOG
@@ -210,7 +209,7 @@ public final class SimFront {
 
         @Override
         public CommittedRead readCommitted(
-                PartitionRuntime partition, long offset, ReadLimit size, long limit, IntFunction<ByteBuffer> memory)
+                PartitionRuntime partition, long offset, ReadLimit size, long limit, ReadCache.Loan memory)
                 throws IOException {
             long end = mutation == Mutation.READS_ABOVE_THE_STABLE_OFFSET
                             || (mutation == Mutation.FOLLOWER_IGNORES_THE_STABLE_OFFSET

@@ -46,7 +46,6 @@ import io.lograft.broker.service.SpreadingSubmitter;
 import io.lograft.broker.service.TimedSubmitter;
 import io.lograft.broker.service.TopicChanges;
 import io.lograft.broker.service.policy.PolicyGuard;
-import io.lograft.broker.service.read.ReadBuffers;
 import io.lograft.broker.transaction.runtime.TransactionCoordinators;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.model.BrokerId;
@@ -161,6 +160,7 @@ public final class NodeServices {
         long heapBytesMax = Runtime.getRuntime().maxMemory();
         ProduceBacklog backlog = new ProduceBacklog(shared.limits().inFlightBytesMax(), heapBytesMax);
         backlog.watchStallsOn(threads.metadata());
+        shared.reader().buffers().reportTo(metrics);
         List<BindableService> services = new ArrayList<>(parts.controller().services());
         services.addAll(List.of(
                 parts.followers(),
@@ -171,11 +171,7 @@ public final class NodeServices {
                         shared.producerIds()),
                 new FetchServiceApi(
                         new FetchSession.Environment(
-                                shared.reader(),
-                                parts.facts(),
-                                metrics,
-                                ReadBuffers.onHeap(),
-                                new FetchBacklog(heapBytesMax)),
+                                shared.reader(), parts.facts(), metrics, new FetchBacklog(heapBytesMax)),
                         threads.fetch()),
                 new MetadataServiceApi(state, watches, offsets, new LogStates(state.self(), offsets, parts.peers())),
                 new AdminServiceApi(

@@ -27,6 +27,7 @@ import io.lograft.broker.service.SchemaValidation;
 import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.quorum.QuorumReader;
 import io.lograft.broker.service.read.PartitionReader;
+import io.lograft.broker.service.read.ReadBuffers;
 import io.lograft.broker.service.read.ReadJudge;
 import io.lograft.broker.transaction.runtime.TransactionCoordinators;
 import io.lograft.broker.transaction.service.TransactionCoordination;
@@ -54,6 +55,7 @@ public record SharedServices(
         QuorumReader quorum) {
     private static final long PRODUCE_IN_FLIGHT_BYTES = 64L << 20;
     private static final long QUEUE_BYTES_MIN = 16L << 20;
+    private static final long READ_CACHE_BYTES_MIN = 16L << 20;
     private static final long PRODUCE_TIMEOUT_MS = 30_000;
     private static final long PRODUCE_TIMEOUT_MS_MAX = 300_000;
 
@@ -89,7 +91,12 @@ public record SharedServices(
         ProduceIntake.Environment intakes =
                 new ProduceIntake.Environment(parts.registry(), parts.facts(), threads.codec(), schemas);
         PartitionReader reader = new PartitionReader(
-                parts.registry(), parts.facts(), new ReadJudge(parts.facts(), barrier), offsets, remote);
+                parts.registry(),
+                parts.facts(),
+                new ReadJudge(parts.facts(), barrier),
+                offsets,
+                remote,
+                new ReadBuffers(READ_CACHE_BYTES_MIN + MemoryUse.READ_CACHE.bytesOfThisProcess()));
         GroupCoordination groups = new GroupCoordination(parts.coordinators(), offsetsTopic, barrier);
         return new SharedServices(
                 state,

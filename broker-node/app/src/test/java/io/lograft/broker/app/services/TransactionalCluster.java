@@ -53,6 +53,7 @@ import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.service.TopicChanges;
 import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.read.PartitionReader;
+import io.lograft.broker.service.read.ReadBuffers;
 import io.lograft.broker.service.read.ReadJudge;
 import io.lograft.broker.service.read.ReadSource;
 import io.lograft.broker.transaction.TransactionSettings;
@@ -225,7 +226,13 @@ final class TransactionalCluster implements Clock {
                         (queue, added) -> deadLetterTopics().topicAdded(queue, added)),
                 new QueueLeaders.Local(
                         new ProduceIntake.Environment(registry, facts, loops),
-                        new PartitionReader(registry, facts, new ReadJudge(facts, barrier), offsets, ReadSource.LOCAL),
+                        new PartitionReader(
+                                registry,
+                                facts,
+                                new ReadJudge(facts, barrier),
+                                offsets,
+                                ReadSource.LOCAL,
+                                ReadBuffers.unpooled()),
                         offsets,
                         loops,
                         64 << 20),

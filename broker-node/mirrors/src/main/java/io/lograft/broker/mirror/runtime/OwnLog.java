@@ -2,6 +2,7 @@ package io.lograft.broker.mirror.runtime;
 
 import io.lograft.broker.log.LogRead;
 import io.lograft.broker.log.ReadLimit;
+import io.lograft.broker.log.cache.ReadCache;
 import io.lograft.broker.mirror.MirrorException;
 import io.lograft.broker.mirror.OwnTail;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
@@ -96,7 +97,7 @@ record OwnLog(PartitionRuntime replica, ReadView view) {
         List<RecordBatch> batches = new ArrayList<>();
         ReadLimit limit = new ReadLimit(bytesMax, Integer.MAX_VALUE);
         try {
-            if (source.read(replica, offset, limit, view.highWatermark(), ByteBuffer::allocate)
+            if (source.read(replica, offset, limit, view.highWatermark(), ReadCache.unshared())
                     instanceof LogRead.Batches read) {
                 for (ByteBuffer slice : read.slices()) {
                     for (BatchReader reader = BatchReader.over(slice); reader.advance(); ) {

@@ -9,7 +9,6 @@ import io.lograft.broker.api.Failures;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.FetchVerdict;
-import io.lograft.broker.replica.transport.LogBytes;
 import io.lograft.broker.service.read.PartitionReader;
 import io.lograft.broker.service.read.ReadBuffers;
 import io.lograft.broker.service.read.ReadCursor;
@@ -25,6 +24,7 @@ import io.lograft.proto.v1.FetchedPartition;
 import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.WireBytes;
 import io.lograft.wire.WireIsolation;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -54,11 +54,7 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
 
     /** The parts that all sessions of a broker share. */
     public record Environment(
-            PartitionReader reader,
-            ClusterFacts facts,
-            BrokerMetrics metrics,
-            ReadBuffers buffers,
-            FetchBacklog backlog) {}
+            PartitionReader reader, ClusterFacts facts, BrokerMetrics metrics, FetchBacklog backlog) {}
 
     private final Environment environment;
     private final EventLoop loop;
@@ -75,9 +71,6 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
     /** The positions that may have something to send. The others are not looked at until they are woken. */
     private final SequencedSet<PartitionId> turns = new LinkedHashSet<>();
 
-    /** The memory of the pieces that are not sent yet. gRPC has copied a message by the time it is sent. */
-    private final ReadBuffers.Loan loan;
-
     private final List<FetchedPartition> unsent = new ArrayList<>();
     private int unsentBytes;
     private long creditBytes;
@@ -89,7 +82,6 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
         this.loop = loop;
         this.observer = observer;
         this.share = environment.backlog().open();
-        this.loan = environment.buffers().loan();
         observer.disableAutoRequest();
         observer.setOnReadyThreshold(share.unsentBytesMax());
         observer.setOnReadyHandler(this::wake);
@@ -260,7 +252,7 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
     private void add(FetchedPartition partition) {
         int sizeBytes = partition.getSerializedSize();
         if (sizeBytes >= SHARED_BYTES_MAX) {
-            respond();
+            sendUnsent();
         }
         unsent.add(partition);
         unsentBytes += sizeBytes;
@@ -270,11 +262,6 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
     }
 
     private void sendUnsent() {
-        respond();
-        loan.close();
-    }
-
-    private void respond() {
         if (!isClosed && !unsent.isEmpty()) {
             observer.onNext(FetchResponse.newBuilder().addAllPartitions(unsent).build());
         }
@@ -324,12 +311,11 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
     private boolean push(FetchPositionState state) {
         ReadCursor cursor = state.cursor();
         int bytesMax = (int) Math.min(share.pieceBytesMax(partitionBytesMax), creditBytes);
-        ReadCursor.Batches batches = cursor.read(bytesMax, Integer.MAX_VALUE, loan);
-        if (batches.sizeBytes() == 0) {
+        ByteString records = read(cursor, bytesMax);
+        if (records.isEmpty()) {
             return false;
         }
         // The client returns credit only for the bytes that it gets.
-        ByteString records = LogBytes.of(batches.aborted().emptiedIn(batches.slices()));
         creditBytes -= records.size();
         cursor.countSent(records.size());
         environment.metrics().fetched(records.size());
@@ -343,6 +329,15 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
                 .setRecords(records)
                 .build());
         return true;
+    }
+
+    /** A large piece is sent before this thread reads the next one, and gRPC has copied it by then. */
+    private ByteString read(ReadCursor cursor, int bytesMax) {
+        try (ReadBuffers.Loan loan = environment.reader().buffers().loan()) {
+            ReadCursor.Batches batches = cursor.read(bytesMax, Integer.MAX_VALUE, loan);
+            List<ByteBuffer> slices = batches.aborted().emptiedIn(batches.slices());
+            return HeapRecords.of(slices, SHARED_BYTES_MAX);
+        }
     }
 
     private void close() {

@@ -97,7 +97,7 @@ final class Fetch {
         this.loop = loop;
         this.request = call.request();
         this.style = call.version() >= EMPTY_ENDS ? ReadStart.Style.REQUEST : ReadStart.Style.REQUEST_WITHOUT_EMPTY_END;
-        this.loan = environment.memory().loan();
+        this.loan = environment.reader().buffers().loan();
         this.lease = environment.memory().lease(Tenant.of(call.caller().identity()));
         this.session = call.connection().fetchSession();
     }

@@ -2,7 +2,6 @@ package io.lograft.broker.kafka.fetch;
 
 import io.lograft.broker.budget.Pool;
 import io.lograft.broker.budget.Tenant;
-import io.lograft.broker.service.read.ReadBuffers;
 
 /**
  * Bounds the records that all fetches have read and not yet sent. A consumer may leave an answer unread for minutes, so
@@ -16,7 +15,6 @@ public final class FetchMemory {
 
     private static final int SHARES = 8;
 
-    private final ReadBuffers buffers = ReadBuffers.offHeap();
     private final Pool pool;
 
     public FetchMemory(long bytesMax) {
@@ -40,9 +38,5 @@ public final class FetchMemory {
     /** How large the first batch of an answer may be. A user who holds nothing can read a batch of any size. */
     public int firstBatchBytesMax(Pool.Lease lease) {
         return lease.heldByTenant() == 0 ? Integer.MAX_VALUE : Math.clamp(lease.room(), 0, Integer.MAX_VALUE);
-    }
-
-    ReadBuffers.Loan loan() {
-        return buffers.loan();
     }
 }

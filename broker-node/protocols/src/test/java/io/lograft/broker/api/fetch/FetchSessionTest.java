@@ -9,7 +9,6 @@ import io.lograft.broker.concurrent.ManualLoop;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.service.Leaderships;
-import io.lograft.broker.service.read.ReadBuffers;
 import io.lograft.broker.service.read.SlowSource;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -37,7 +36,6 @@ final class FetchSessionTest {
                     broker.reader(new OneRack(), source),
                     new NothingElse(),
                     BrokerMetrics.NONE,
-                    ReadBuffers.onHeap(),
                     new FetchBacklog(1 << 30)),
             time.loop(),
             new ReadyClient());
@@ -46,6 +44,7 @@ final class FetchSessionTest {
 
     @AfterEach
     void stop() {
+        assertThat(broker.buffers().lentBytes()).as("held by the stream").isZero();
         broker.close();
     }
 

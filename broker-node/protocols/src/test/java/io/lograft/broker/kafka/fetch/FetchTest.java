@@ -200,6 +200,36 @@ final class FetchTest {
         }
     }
 
+    @Test
+    void anAnswerHoldsTheReadCacheUntilItIsSentOrItsConnectionEnds() {
+        read(request());
+        broker.settle(client);
+        assertThat(broker.lentBytes()).isZero();
+
+        EmbeddedChannel stalled = broker.connect();
+        stalled.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void flush(ChannelHandlerContext context) {}
+        });
+        broker.send(stalled, SampleRequests.frame(ApiKeys.FETCH, VERSION, request()));
+        assertThat(broker.lentBytes()).isPositive();
+
+        stalled.close();
+        broker.settle(client);
+        assertThat(broker.lentBytes()).isZero();
+    }
+
+    @Test
+    void aFetchThatWaitsHoldsTheReadCacheUntilItsConnectionEnds() {
+        EmbeddedChannel leaving = broker.connect();
+        broker.send(leaving, waitingFetch());
+        assertThat(broker.lentBytes()).isPositive();
+
+        leaving.close();
+        broker.settle(client);
+        assertThat(broker.lentBytes()).isZero();
+    }
+
     private static ProduceRequestData produce(byte[] value) {
         BatchBuilder builder = new BatchBuilder(1 << 16);
         builder.append(1_000, null, value);

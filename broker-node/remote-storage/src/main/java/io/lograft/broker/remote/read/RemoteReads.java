@@ -5,6 +5,7 @@ import io.lograft.broker.log.CommittedRead;
 import io.lograft.broker.log.LogRead;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.ReadLimit;
+import io.lograft.broker.log.cache.ReadCache;
 import io.lograft.broker.log.state.RemoteSpan;
 import io.lograft.broker.remote.format.Downloads;
 import io.lograft.broker.remote.store.BytePace;
@@ -20,7 +21,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -120,11 +120,7 @@ public final class RemoteReads implements ReadSource {
 
     @Override
     public LogRead read(
-            PartitionRuntime partition,
-            long offset,
-            ReadLimit limit,
-            long endOffsetExclusive,
-            IntFunction<ByteBuffer> memory)
+            PartitionRuntime partition, long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
             throws IOException {
         LogRead local = partition.log().read(offset, limit, endOffsetExclusive, memory);
         return isLocal(partition, offset, local)
@@ -134,11 +130,7 @@ public final class RemoteReads implements ReadSource {
 
     @Override
     public CommittedRead readCommitted(
-            PartitionRuntime partition,
-            long offset,
-            ReadLimit limit,
-            long endOffsetExclusive,
-            IntFunction<ByteBuffer> memory)
+            PartitionRuntime partition, long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
             throws IOException {
         CommittedRead local = partition.log().readCommitted(offset, limit, endOffsetExclusive, memory);
         return isLocal(partition, offset, local.read())

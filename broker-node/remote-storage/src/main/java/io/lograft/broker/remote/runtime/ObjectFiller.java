@@ -4,6 +4,7 @@ import io.lograft.broker.log.CommittedRead;
 import io.lograft.broker.log.LogRead;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.ReadLimit;
+import io.lograft.broker.log.cache.ReadCache;
 import io.lograft.broker.remote.format.ObjectDraft;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchRewriter;
@@ -23,7 +24,7 @@ final class ObjectFiller {
         ReadLimit limit = new ReadLimit(Math.min(CHUNK_BYTES, objectBytes), Integer.MAX_VALUE);
         while (draft.sizeBytes() < objectBytes && draft.nextOffset() < endOffset) {
             long from = Math.max(draft.nextOffset(), log.logStartOffset());
-            CommittedRead read = log.readCommitted(from, limit, endOffset, ByteBuffer::allocate);
+            CommittedRead read = log.readCommitted(from, limit, endOffset, ReadCache.unshared());
             if (!(read.read() instanceof LogRead.Batches batches) || batches.sizeBytes() == 0) {
                 return;
             }

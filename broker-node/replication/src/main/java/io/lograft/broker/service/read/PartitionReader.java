@@ -23,18 +23,21 @@ public final class PartitionReader {
     private final ReadJudge judge;
     private final LeaderOffsets offsets;
     private final ReadSource source;
+    private final ReadBuffers buffers;
 
     public PartitionReader(
             PartitionRegistry partitions,
             Leaderships leaderships,
             ReadJudge judge,
             LeaderOffsets offsets,
-            ReadSource source) {
+            ReadSource source,
+            ReadBuffers buffers) {
         this.partitions = partitions;
         this.leaderships = leaderships;
         this.judge = judge;
         this.offsets = offsets;
         this.source = source;
+        this.buffers = buffers;
     }
 
     /**
@@ -77,6 +80,11 @@ public final class PartitionReader {
         return partitions
                 .find(id)
                 .flatMap(partition -> RackReads.followerFor(partition, partition.view(), start, leaderships));
+    }
+
+    /** The memory that the consumers of all protocols share. */
+    public ReadBuffers buffers() {
+        return buffers;
     }
 
     /** For a reader that has a thread of its own, and needs no cursor. */

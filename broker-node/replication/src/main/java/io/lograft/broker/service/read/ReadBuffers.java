@@ -1,96 +1,50 @@
 package io.lograft.broker.service.read;
 
-import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.IntFunction;
+import io.lograft.broker.log.cache.ReadCache;
+import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.metrics.Metric;
+import java.util.concurrent.TimeUnit;
 
-/**
- * A few buffers that large reads from segment files use again and again: a new one has to be cleared and collected, and
- * is in no cache of the processor. Reads that find none get memory of their own. Safe for use by several threads.
- */
+/** The {@link ReadCache} as the fronts see it, which know nothing of logs. Safe for use by several threads. */
 public final class ReadBuffers {
-    /** Kafka's clients and the SDK ask for so much of a partition by default. */
-    static final int BUFFER_BYTES = 1 << 20;
+    private final ReadCache cache;
 
-    static final int BUFFERS_MAX = 16;
-    private static final int READ_BYTES_MIN = 64 << 10;
-
-    private final IntFunction<ByteBuffer> allocator;
-    private final ArrayDeque<ByteBuffer> free = new ArrayDeque<>();
-    private int made;
-
-    private ReadBuffers(IntFunction<ByteBuffer> allocator) {
-        this.allocator = allocator;
-    }
-
-    /** For records that go into a protobuf message. */
-    public static ReadBuffers onHeap() {
-        return new ReadBuffers(ByteBuffer::allocate);
-    }
-
-    /** For records that go to a socket as they are. */
-    public static ReadBuffers offHeap() {
-        return new ReadBuffers(ByteBuffer::allocateDirect);
+    public ReadBuffers(long bytesMax) {
+        cache = new ReadCache(bytesMax, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     }
 
     /** For a reader that keeps what it has read: every read gets memory of its own, and no loan has to be closed. */
     public static ReadBuffers unpooled() {
-        ReadBuffers none = onHeap();
-        none.made = BUFFERS_MAX;
-        return none;
+        return new ReadBuffers(0);
     }
 
     public Loan loan() {
-        return new Loan();
+        return new Loan(cache.loan());
     }
 
-    /** Null where all are lent. */
-    private synchronized ByteBuffer take() {
-        if (free.isEmpty() && made < BUFFERS_MAX) {
-            made++;
-            return allocator.apply(BUFFER_BYTES);
-        }
-        return free.poll();
+    /** The size of the memory that loans hold. */
+    public long lentBytes() {
+        return cache.lentBytes();
     }
 
-    private synchronized void giveBack(List<ByteBuffer> buffers) {
-        buffers.forEach(free::push);
+    public void reportTo(BrokerMetrics metrics) {
+        metrics.register(Metric.READ_CACHE_HITS, cache::hitCount);
+        metrics.register(Metric.READ_CACHE_MISSES, cache::missCount);
+        metrics.register(Metric.READ_CACHE_LENT, this::lentBytes);
     }
 
     /** The memory of one answer. For one thread at a time. */
-    public final class Loan implements IntFunction<ByteBuffer>, AutoCloseable {
-        private final List<ByteBuffer> lent = new ArrayList<>();
+    public static final class Loan implements AutoCloseable {
+        final ReadCache.Loan ofCache;
 
-        /** A buffer of this size, with any content. */
-        @Override
-        public ByteBuffer apply(int bytes) {
-            ByteBuffer buffer = bytes < READ_BYTES_MIN || bytes > BUFFER_BYTES ? null : take();
-            if (buffer == null) {
-                return ByteBuffer.allocate(bytes);
-            }
-            lent.add(buffer);
-            return buffer.slice(0, bytes);
+        private Loan(ReadCache.Loan ofCache) {
+            this.ofCache = ofCache;
         }
 
-        /** A loan for a read that may outlast this one. It ends by {@link #adopt} or its own {@link #close}. */
-        Loan branch() {
-            return new Loan();
-        }
-
-        void adopt(Loan branch) {
-            lent.addAll(branch.lent);
-            branch.lent.clear();
-        }
-
-        /** The answer is sent or dropped: other reads overwrite its records from now on. */
+        /** The answer is sent or dropped, so other reads may overwrite its records. The loan can be used again. */
         @Override
         public void close() {
-            if (!lent.isEmpty()) {
-                giveBack(lent);
-                lent.clear();
-            }
+            ofCache.close();
         }
     }
 }

@@ -3,6 +3,7 @@ package io.lograft.broker.service.read;
 import io.lograft.broker.log.CommittedRead;
 import io.lograft.broker.log.LogRead;
 import io.lograft.broker.log.ReadLimit;
+import io.lograft.broker.log.cache.ReadCache;
 import io.lograft.broker.replica.FetchVerdict;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ReadView;
@@ -139,7 +140,8 @@ public final class ReadCursor implements AutoCloseable {
      * @param bytesMax of all batches together, unless the first one alone is larger
      * @param hardBytesMax which even the first batch must not exceed
      */
-    public Batches read(int bytesMax, int hardBytesMax, ReadBuffers.Loan memory) {
+    public Batches read(int bytesMax, int hardBytesMax, ReadBuffers.Loan loan) {
+        ReadCache.Loan memory = loan.ofCache;
         ReadLimit size = new ReadLimit(bytesMax, hardBytesMax);
         aborted = AbortedBatches.NONE;
         try {
@@ -173,7 +175,7 @@ public final class ReadCursor implements AutoCloseable {
         return Batches.NONE;
     }
 
-    private LogRead readSegment(long from, ReadLimit size, ReadBuffers.Loan memory) throws IOException {
+    private LogRead readSegment(long from, ReadLimit size, ReadCache.Loan memory) throws IOException {
         // A follower sends its readers to the leader for what it does not have itself.
         ReadSource origin = isAtFollower ? source.local() : source;
         Optional<CompletableFuture<Void>> preparation = origin.prepare(partition, from);
@@ -191,10 +193,10 @@ public final class ReadCursor implements AutoCloseable {
     }
 
     /** Empty while the disk does not answer. */
-    private Optional<CommittedRead> readDisk(ReadSource origin, long from, ReadLimit size, ReadBuffers.Loan memory)
+    private Optional<CommittedRead> readDisk(ReadSource origin, long from, ReadLimit size, ReadCache.Loan memory)
             throws IOException {
         long end = limit();
-        ReadBuffers.Loan branch = memory.branch();
+        ReadCache.Loan branch = memory.branch();
         try {
             Optional<CommittedRead> read = partition
                     .diskThreads()
@@ -211,7 +213,7 @@ public final class ReadCursor implements AutoCloseable {
     }
 
     /** Any thread. */
-    private CommittedRead readFrom(ReadSource origin, long from, ReadLimit size, long end, ReadBuffers.Loan memory)
+    private CommittedRead readFrom(ReadSource origin, long from, ReadLimit size, long end, ReadCache.Loan memory)
             throws IOException {
         return isolation == Isolation.COMMITTED
                 ? origin.readCommitted(partition, from, size, end, memory)

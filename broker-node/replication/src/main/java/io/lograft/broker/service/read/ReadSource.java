@@ -4,12 +4,11 @@ import io.lograft.broker.log.CommittedRead;
 import io.lograft.broker.log.LogRead;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.ReadLimit;
+import io.lograft.broker.log.cache.ReadCache;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntFunction;
 
 /**
  * Where readers get the batches of a partition. Readers share their loops, so a source that is slower than a local disk
@@ -19,36 +18,27 @@ public interface ReadSource {
     /** The replica's own log, which can always be read at once. */
     ReadSource LOCAL = new ReadSource() {
         @Override
-        public LogRead read(
-                PartitionRuntime partition, long offset, ReadLimit limit, long end, IntFunction<ByteBuffer> memory)
+        public LogRead read(PartitionRuntime partition, long offset, ReadLimit limit, long end, ReadCache.Loan memory)
                 throws IOException {
             return partition.log().read(offset, limit, end, memory);
         }
 
         @Override
         public CommittedRead readCommitted(
-                PartitionRuntime partition, long offset, ReadLimit limit, long end, IntFunction<ByteBuffer> memory)
+                PartitionRuntime partition, long offset, ReadLimit limit, long end, ReadCache.Loan memory)
                 throws IOException {
             return partition.log().readCommitted(offset, limit, end, memory);
         }
     };
 
-    /** As {@link PartitionLog#read(long, ReadLimit, long, IntFunction)}. */
+    /** As {@link PartitionLog#read(long, ReadLimit, long, ReadCache.Loan)}. */
     LogRead read(
-            PartitionRuntime partition,
-            long offset,
-            ReadLimit limit,
-            long endOffsetExclusive,
-            IntFunction<ByteBuffer> memory)
+            PartitionRuntime partition, long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
             throws IOException;
 
     /** As {@link PartitionLog#readCommitted}. */
     CommittedRead readCommitted(
-            PartitionRuntime partition,
-            long offset,
-            ReadLimit limit,
-            long endOffsetExclusive,
-            IntFunction<ByteBuffer> memory)
+            PartitionRuntime partition, long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
             throws IOException;
 
     /** This source for a reader that jumps from batch to batch, for which little more than one batch is prepared. */

@@ -3,13 +3,12 @@ package io.lograft.broker.service.read;
 import io.lograft.broker.log.CommittedRead;
 import io.lograft.broker.log.LogRead;
 import io.lograft.broker.log.ReadLimit;
+import io.lograft.broker.log.cache.ReadCache;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntFunction;
 
 /** The local log, as if it had to be fetched first: nothing can be read until the test says so. */
 public final class SlowSource implements ReadSource {
@@ -26,15 +25,14 @@ public final class SlowSource implements ReadSource {
     }
 
     @Override
-    public LogRead read(
-            PartitionRuntime partition, long offset, ReadLimit limit, long end, IntFunction<ByteBuffer> memory)
+    public LogRead read(PartitionRuntime partition, long offset, ReadLimit limit, long end, ReadCache.Loan memory)
             throws IOException {
         return LOCAL.read(partition, offset, limit, end, memory);
     }
 
     @Override
     public CommittedRead readCommitted(
-            PartitionRuntime partition, long offset, ReadLimit limit, long end, IntFunction<ByteBuffer> memory)
+            PartitionRuntime partition, long offset, ReadLimit limit, long end, ReadCache.Loan memory)
             throws IOException {
         return LOCAL.readCommitted(partition, offset, limit, end, memory);
     }

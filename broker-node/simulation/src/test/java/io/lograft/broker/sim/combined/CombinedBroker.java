@@ -50,6 +50,7 @@ import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.offset.OffsetFinding;
 import io.lograft.broker.service.offset.OffsetQuestion;
 import io.lograft.broker.service.read.PartitionReader;
+import io.lograft.broker.service.read.ReadBuffers;
 import io.lograft.broker.service.read.ReadJudge;
 import io.lograft.broker.service.read.ReadStart;
 import io.lograft.broker.sim.SimProcess;
@@ -126,7 +127,8 @@ final class CombinedBroker {
         RemoteReads remote = new RemoteReads(store, CACHE_BYTES, BytePace.unlimited(), remoteLoop);
         intakes = new ProduceIntake.Environment(member.registry(), facts, loops);
         offsets = new LeaderOffsets(member.registry(), facts, barrier, partition -> process::serve, remote.times());
-        reader = new PartitionReader(member.registry(), facts, new ReadJudge(facts, barrier), offsets, remote);
+        reader = new PartitionReader(
+                member.registry(), facts, new ReadJudge(facts, barrier), offsets, remote, ReadBuffers.unpooled());
         producerIds = new BlockProducerIds(process.brokerId(), session);
         groupCoordinators = groupCoordinators();
         groups = new GroupCoordination(groupCoordinators, topic(InternalTopic.OFFSETS), barrier);

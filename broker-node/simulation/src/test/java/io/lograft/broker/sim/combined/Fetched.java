@@ -66,7 +66,7 @@ record Fetched(
         }
 
         private List<SeenRecord> read() {
-            try (ReadBuffers.Loan loan = ReadBuffers.onHeap().loan()) {
+            try (ReadBuffers.Loan loan = ReadBuffers.unpooled().loan()) {
                 ReadCursor.Batches batches = cursor.read(BYTES_MAX, Integer.MAX_VALUE, loan);
                 List<SeenRecord> records = SeenRecord.in(batches.slices(), header -> {
                     nextOffset = header.nextOffset();

@@ -3,6 +3,7 @@ package io.lograft.broker.sim.transaction;
 import io.lograft.broker.log.CommittedRead;
 import io.lograft.broker.log.LogRead;
 import io.lograft.broker.log.ReadLimit;
+import io.lograft.broker.log.cache.ReadCache;
 import io.lograft.broker.log.state.AbortedTransaction;
 import io.lograft.broker.sim.ReplicaWatch;
 import io.lograft.broker.sim.SimBatch;
@@ -148,7 +149,7 @@ public final class TransactionChecker {
 
     private static CommittedRead readCommitted(ReplicaWatch replica, long offset, long stableOffset) {
         try {
-            return replica.log().real().readCommitted(offset, READ_LIMIT, stableOffset, ByteBuffer::allocate);
+            return replica.log().real().readCommitted(offset, READ_LIMIT, stableOffset, ReadCache.unshared());
         } catch (IOException failed) {
             throw Invariant.R6.broken(replica + " cannot be read: " + failed);
         }
