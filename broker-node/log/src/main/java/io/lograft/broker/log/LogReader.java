@@ -87,7 +87,7 @@ final class LogReader {
         return answer.batches();
     }
 
-    /** Takes the runs that other readers have loaded, and loads the rest. The answer is the same either way. */
+    /** Takes the runs that other readers have loaded, and loads the rest. */
     private static LogRead.Batches readSegment(
             LogView view, long offset, ReadLimit limit, long end, ReadCache.Loan memory) throws IOException {
         SegmentView segment = view.segment(view.segmentOf(offset));
@@ -100,7 +100,14 @@ final class LogReader {
             if (run.isEmpty()) {
                 int firstBytesMax = answer.isEmpty() ? limit.firstBatchBytesMax() : answer.roomBytes();
                 ReadLimit rest = new ReadLimit(Math.min(answer.roomBytes(), memory.loadBytesMax()), firstBytesMax);
-                run = load(view, origin, answer.nextOffset(), rest, end, memory);
+                try {
+                    run = load(view, origin, answer.nextOffset(), rest, end, memory);
+                } catch (CorruptLogException damage) {
+                    // The reader gets the intact batches, and its next read begins with this load.
+                    if (answer.isEmpty()) {
+                        throw damage;
+                    }
+                }
             }
             mayFitMore &=
                     run.isPresent() && answer.take(run.get().bytes(), run.get().nextOffset());

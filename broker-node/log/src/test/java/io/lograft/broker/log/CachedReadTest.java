@@ -115,6 +115,16 @@ final class CachedReadTest {
     }
 
     @Test
+    void cachedBatchesBeforeDamageAreServedAndTheNextReadMeetsIt() throws IOException {
+        PartitionLog log = logOf(store, "a", "b");
+        byte[] first = read(log, 0, 1);
+        store.flipBit(SEGMENT, first.length, 0);
+
+        assertThat(read(log, 0, ALL)).isEqualTo(first);
+        assertThatThrownBy(() -> read(log, 1, ALL)).isInstanceOf(CorruptLogException.class);
+    }
+
+    @Test
     void theScrubFindsDamageUnderCachedBatches() throws IOException {
         PartitionLog log = logOf(store, "a", "b");
         byte[] sound = read(log, 0, ALL);
