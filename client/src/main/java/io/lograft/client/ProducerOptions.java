@@ -36,8 +36,8 @@ import java.util.Objects;
  * @param interceptor sees every record before it is sent; changes nothing
  * @param lingerMin how long a batch that is not full waits for more records, as with Kafka's {@code linger.ms}, in
  *     whole milliseconds; zero. Fewer batches save brokers CPU time and fsyncs, and compress better. When the wait of
- *     one batch ends, those of all other partitions leave with it. {@code flush}, {@code close} and a full buffer end
- *     the wait too. It counts towards {@code deliveryTimeout}, and must be shorter
+ *     one batch ends, those of all other partitions leave with it, unless a longer {@code linger} holds them. {@code flush},
+ *     {@code close} and a full buffer end the wait too. It counts towards {@code deliveryTimeout}, and must be shorter
  */
 public record ProducerOptions(
         Acks acks,

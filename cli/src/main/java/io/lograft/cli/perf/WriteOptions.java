@@ -30,7 +30,7 @@ final class WriteOptions {
     @Option(
             names = "--linger-min-ms",
             paramLabel = "MS",
-            description = "The minimum time that a batch waits unless it is full. Default: 0.")
+            description = "How long a batch that is not full waits for more records. Default: 0.")
     private int lingerMinMs;
 
     @Option(names = "--create", description = "Create the topic first.")

@@ -10,6 +10,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -72,6 +73,17 @@ final class CachedReadTest {
         log.truncateTo(1, 1_000);
         log.appendAsLeader(Batches.of(1_000, "x"), 1, 1_000);
         log.appendAsLeader(Batches.of(1_000, "y"), 1, 1_000);
+
+        assertThat(read(log, 0, ALL)).isEqualTo(uncached(log, 0, ALL)).isNotEqualTo(before);
+    }
+
+    @Test
+    void batchesFromBeforeAStartOverAreNotServed() throws IOException {
+        PartitionLog log = logOf(store, "a", "b");
+        byte[] before = read(log, 0, ALL);
+
+        log.startOver(0, 0, List.of());
+        log.appendAsLeader(Batches.of(1_000, "x"), 1, 1_000);
 
         assertThat(read(log, 0, ALL)).isEqualTo(uncached(log, 0, ALL)).isNotEqualTo(before);
     }

@@ -55,7 +55,7 @@ public record SharedServices(
         QuorumReader quorum) {
     private static final long PRODUCE_IN_FLIGHT_BYTES = 64L << 20;
     private static final long QUEUE_BYTES_MIN = 16L << 20;
-    private static final long READ_CACHE_BYTES_MIN = 16L << 20;
+    private static final long READ_CACHE_BYTES_MIN = 8L << 20;
     private static final long PRODUCE_TIMEOUT_MS = 30_000;
     private static final long PRODUCE_TIMEOUT_MS_MAX = 300_000;
 

@@ -100,7 +100,7 @@ public final class ReadCache {
         NavigableMap<Long, Kept> ofOrigin = runs.get(origin);
         Map.Entry<Long, Kept> below = ofOrigin == null ? null : ofOrigin.floorEntry(offset);
         Kept kept = below == null ? null : below.getValue();
-        if (kept == null || kept.run().nextOffset() <= offset || clockMs.getAsLong() - kept.loadedMs() > AGE_MS_MAX) {
+        if (kept == null || kept.run().nextOffset() <= offset || hasExpired(kept)) {
             return null;
         }
         hitCount++;
@@ -128,9 +128,9 @@ public final class ReadCache {
         return new Space(block, block.unused.slice(position, bytes));
     }
 
-    /** Null if all blocks are held. */
+    /** Null if all blocks are held. The cache grows only while its oldest block is of use. */
     private Block emptyBlock() {
-        if (blockCount < blocksMax) {
+        if (blockCount < blocksMax && (idle.isEmpty() || !hasExpired(idle.getFirst()))) {
             Block added = new Block();
             blockCount++;
             return added;
@@ -143,6 +143,14 @@ public final class ReadCache {
         oldest.contents.clear();
         oldest.unused.clear();
         return oldest;
+    }
+
+    private boolean hasExpired(Block block) {
+        return block.contents.isEmpty() || hasExpired(block.contents.getLast());
+    }
+
+    private boolean hasExpired(Kept kept) {
+        return clockMs.getAsLong() - kept.loadedMs() > AGE_MS_MAX;
     }
 
     /** A run may have been loaded twice, and then the later one has replaced the earlier. */

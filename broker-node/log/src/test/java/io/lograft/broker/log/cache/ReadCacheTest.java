@@ -54,6 +54,16 @@ final class ReadCacheTest {
     }
 
     @Test
+    void anExpiredBlockIsOverwrittenBeforeTheCacheGrows() throws IOException {
+        BatchRun expired = loadAndSend(0, BLOCK_BYTES);
+        nowMs = ReadCache.AGE_MS_MAX + 1;
+
+        loadAndSend(10, BLOCK_BYTES);
+
+        assertThat(isIntact(expired)).isFalse();
+    }
+
+    @Test
     void smallRunsShareABlock() throws IOException {
         try (ReadCache.Loan loan = cache.loan()) {
             for (int i = 0; i < 100; i++) {
