@@ -21,29 +21,11 @@
 #                         (TESTS=SoakTest, TransactionSoakTest, QueueSoakTest or EverythingSoakTest: only one)
 #   make formation        100 new clusters on a machine kept busy, each of which loses a broker at once (STARTS=100 BUSY=4)
 #   make fuzz FUZZ=60      coverage-guided fuzzing, so many seconds for each target (TARGETS="DumpFuzz …", KEEP=1 keeps inputs)
-#   make bench RUNS=5     produce, consume and latency on three brokers, beside Kafka and NATS (bench/compare.sh says what can be set)
-#   make bench-kafka      the part of it in which Kafka's own load tools run against both
-#   make bench-keyed      keyed records over 1, 100 and 1,000 partitions, also on a slow disk, beside Kafka (bench/keyed.sh)
-#   make bench-healing    a writer's latency before and while a cluster heals, and how long that takes (bench/healing.sh)
-#   make bench-counts     context switches, system calls and fsyncs for one small batch (bench/counts.sh)
-#   make bench-failover   how long clients cannot write when brokers go (bench/failover.sh says what can be set)
 #   make damage           every bit of every file of a log damaged, and 20,000 places of a larger one
-#   make bench-start      start to first acknowledged record, and idle memory (bench/start.sh)
-#   make bench-join       how soon a new group reads its first record (bench/join.sh)
-#   make bench-transactions  whole transactions back to back, beside Kafka (bench/transactions.sh)
-#   make bench-mirror     how fast a mirror catches up with a Kafka, beside MirrorMaker 2 (bench/mirror.sh)
-#   make bench-queues     how fast workers empty a queue, beside Kafka (bench/queues.sh)
-#   make bench-validation  the CPU time that schema validation costs (bench/validation.sh)
-#   make bench-clients    the CPU time of the Python and Node.js packages, beside confluent-kafka and KafkaJS (bench/clients.sh)
-#   make bench-tiering    what tiered storage costs writers and readers, and saves moves (bench/tiering.sh)
-#   make bench-tables     the CPU time and the heap of a backfill into an Iceberg table (bench/tables.sh)
-#   make bench-console    how soon the console answers with 10,000 topics and groups (bench/console.sh)
-#   make bench-many       10,000 partitions on one broker and on each of three (bench/many.sh says what can be set)
-#   make bench-restart    how soon a broker with 50 GB in 1,000 partitions serves again (bench/restart.sh)
-#   make bench-overload   hundreds of producers flat out: memory, latency and recovery (bench/overload.sh)
-#   make bench-endurance  half an hour flat out with retention (bench/endurance.sh)
-#   make bench-compact    compaction next to Kafka's cleaner over the same files (bench/compact.sh)
-#   make profile          where a warm broker's CPU time goes, with flame graphs (bench/profile.sh)
+#   make bench            Lograft beside Kafka in 25 minutes; writes the manual's tables and plots (bench/run --help says what can be set)
+#   make bench-SUBJECT    one subject: clients compact console counts endurance failover healing join kafka keyed many mirror overload
+#                         queues restart start tables tiering transactions validation (docs/reference/benchmarks.md says what they measure)
+#   make profile          where a warm broker's CPU time goes, with flame graphs
 
 MVN := mvn -B -q -Dtests.all=true
 PRODUCT := $(MVN) -T 2 -Dmaven.test.skip=true
@@ -53,7 +35,7 @@ COMMA := ,
 SEED_OR_FRESH := $(or $(SEED),$(shell date +%s))
 QUIET_IF_NONE := -Dsurefire.failIfNoSpecifiedTests=false
 
-.PHONY: dist deb install install-test fmt check test sim sim-combined model it it-large kafka-suite soak formation fuzz bench bench-kafka bench-failover bench-start bench-console bench-join bench-transactions bench-many profile proto-lint conformance docker-image clean bench-restart damage bench-compact bench-overload bench-endurance
+.PHONY: dist deb install install-test fmt check test sim sim-combined model it it-large kafka-suite soak formation fuzz bench profile proto-lint conformance docker-image clean damage
 
 dist:
 	packaging/dist
@@ -132,82 +114,16 @@ fuzz:
 	KEEP=$(KEEP) broker-node/simulation/fuzz/run $(or $(FUZZ),60) $(TARGETS)
 
 bench:
-	bench/compare.sh
+	bench/run
 
-bench-kafka:
-	RUNS=$(or $(RUNS),6) SYSTEMS='Kafka Lograft' CASES='^(200 B|1 KiB)(, batches.*)?$$' bench/compare.sh
+bench-%:
+	bench/run $*
 
-.PHONY: bench-keyed
-bench-keyed:
-	bench/keyed.sh
-
-.PHONY: bench-counts bench-mirror
-bench-counts:
-	bench/counts.sh
-
-bench-overload:
-	bench/overload.sh
-
-bench-endurance:
-	bench/endurance.sh
-
-bench-restart:
-	bench/restart.sh
+profile: bench-profile
 
 damage:
 	$(MVN) test -pl broker-node/log -am -Dtest=io.lograft.broker.log.DamageTest $(QUIET_IF_NONE) -Ddamage.bits=8
 	$(MVN) test -pl broker-node/log -am -Dtest=io.lograft.broker.log.DamageTest $(QUIET_IF_NONE) -Ddamage.batches=400 -Ddamage.samples=20000
-
-bench-start:
-	bench/start.sh
-
-bench-compact:
-	bench/compact.sh
-
-profile:
-	bench/profile.sh
-
-bench-console:
-	bench/console.sh
-
-bench-join:
-	bench/join.sh
-
-bench-mirror:
-	bench/mirror.sh
-
-.PHONY: bench-queues
-bench-queues:
-	bench/queues.sh
-
-.PHONY: bench-validation
-bench-validation:
-	bench/validation.sh
-
-.PHONY: bench-clients
-bench-clients:
-	bench/clients.sh
-
-.PHONY: bench-tiering
-bench-tiering:
-	bench/tiering.sh
-
-.PHONY: bench-tables
-bench-tables:
-	bench/tables.sh
-
-bench-transactions:
-	bench/transactions.sh
-
-bench-many:
-	bench/many.sh
-
-.PHONY: bench-healing
-bench-healing:
-	bench/healing.sh
-
-bench-failover:
-	bench/failover.sh
 
 docker-image:
 	$(PRODUCT) package -pl tables -am

@@ -21,6 +21,7 @@
     <module>broker-node</module>
     <module>cli</module>
     <module>tables</module>
+    <module>bench</module>
     <module>it-tests/s3proxy</module>
     <module>it-tests</module>
     <module>it-tests/kafka-suite</module>

@@ -1,4 +1,4 @@
-// Times the console's pages in headless Chromium, for bench/console.sh, which fills the cluster. Arguments: URL RUNS.
+// Times the console's pages in headless Chromium, for "make bench-console", which fills the cluster. Arguments: URL RUNS.
 import { launch } from "./browser.js";
 
 const [server, runs] = process.argv.slice(2);

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The simulated cloud volume of the benchmarks, {@code bench/keyed/slow-disk.c}, for each broker. It needs {@code cc}. */
+/** The simulated cloud volume of the benchmarks, {@code bench/slow-disk.c}, for each broker. It needs {@code cc}. */
 record CloudVolume(ClusterProcesses brokers, Path directory) {
     private static final int FSYNCS_PER_SECOND = 3_000;
     private static final int FSYNC_MICROS_MIN = 1_000;
@@ -23,7 +23,7 @@ record CloudVolume(ClusterProcesses brokers, Path directory) {
     static CloudVolume attach(ClusterProcesses brokers, Path directory) throws IOException {
         CloudVolume volume = new CloudVolume(brokers, Files.createDirectories(directory));
         String library = directory.resolve("slow-disk.so").toString();
-        String source = Shell.ROOT.resolve("bench/keyed/slow-disk.c").toString();
+        String source = Shell.ROOT.resolve("bench/slow-disk.c").toString();
         Commands.run("cc", "-O2", "-shared", "-fPIC", "-o", library, source, "-ldl");
         for (int id : brokers.ids()) {
             brokers.surround(

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * How fast a log of 5 million records with 500,000 keys is compacted, and how much memory that takes, next to Kafka's
- * cleaner over the same files, in alternation. Each in a process of its own. Not a test; {@code bench/compact.sh} runs it.
+ * cleaner over the same files, in alternation. Each in a process of its own. Not a test; {@code make bench-compact} runs it.
  */
 @EnabledIfSystemProperty(named = "compaction.bench", matches = ".+")
 final class CompactionBench {

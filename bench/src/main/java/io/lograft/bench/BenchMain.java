@@ -1,0 +1,114 @@
+package io.lograft.bench;
+
+import io.lograft.bench.cases.CaseCatalog;
+import io.lograft.bench.cluster.BrokerSetup;
+import io.lograft.bench.cluster.Workbench;
+import io.lograft.bench.report.BenchResults;
+import io.lograft.bench.report.BenchSample;
+import io.lograft.bench.report.ManualPages;
+import io.lograft.bench.report.ResultFile;
+import io.lograft.bench.report.ResultTables;
+import io.lograft.bench.run.BenchCase;
+import io.lograft.bench.run.BenchOptions;
+import io.lograft.bench.run.CaseRunner;
+import io.lograft.bench.run.Contender;
+import io.lograft.client.Lograft;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.kafka.common.utils.AppInfoParser;
+
+/** Runs the cases of a subject, or writes the manual from saved results. {@code bench/run --help} has the arguments. */
+public final class BenchMain {
+    private static final Path HOME = Path.of(System.getProperty("lograft.home", "."));
+    private static final String UNFIT =
+            " **This run did not follow the method, so its figures are not fit to publish.**";
+
+    private BenchMain() {}
+
+    public static void main(String[] arguments) throws Exception {
+        String subject = arguments.length == 0 ? CaseCatalog.DEFAULT : arguments[0];
+        int status = 0;
+        try {
+            if (subject.equals("report")) {
+                report(Stream.of(arguments).skip(1).map(Path::of).toList());
+            } else {
+                status = measure(subject, new BenchOptions(System.getenv())) ? 0 : 1;
+            }
+        } catch (IllegalArgumentException | IOException e) {
+            System.err.println("error: " + (e instanceof NoSuchFileException ? "no such file: " : "") + e.getMessage());
+            status = 2;
+        }
+        System.exit(status);
+    }
+
+    private static void report(List<Path> files) throws IOException {
+        List<BenchSample> samples = List.of();
+        for (Path file : files.isEmpty() ? List.of(HOME.resolve(ManualPages.RESULTS)) : files) {
+            samples = new BenchResults(samples).updatedBy(new ResultFile(file).read());
+        }
+        ManualPages.write(HOME, samples);
+    }
+
+    /** Returns whether every case has its figures. */
+    private static boolean measure(String subject, BenchOptions options) throws Exception {
+        CaseCatalog catalog = new CaseCatalog(options);
+        List<BenchCase> cases = options.select(Stream.of(subject.split(",", -1))
+                .flatMap(each -> catalog.of(each).stream())
+                .toList());
+        Path directory = Path.of(
+                        options.text("BENCH_DIR", HOME.resolve("target/bench").toString()))
+                .toAbsolutePath();
+        String name = subject + "-"
+                + DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").format(LocalDateTime.now(ZoneOffset.UTC));
+        Workbench workbench = new Workbench(HOME, directory, name.replace(',', '+'));
+        Runtime.getRuntime().addShutdownHook(new Thread(workbench::close));
+        // A missing tool shows now, and not in the middle of the run.
+        if (cases.stream().anyMatch(each -> each.contenders().contains(Contender.KAFKA))) {
+            workbench.kafkaHome();
+        }
+        if (cases.stream().anyMatch(each -> each.shape().hardware() == BrokerSetup.Hardware.CLOUD)) {
+            workbench.slowDiskLibrary();
+        }
+        Path path = directory.resolve(name + ".tsv");
+        ResultFile results = new ResultFile(path);
+        results.append(List.of(BenchSample.note(describe(workbench) + (options.isStandard() ? "" : UNFIT))));
+        System.err.println("The results go to " + path);
+
+        boolean isDefaultRun = subject.equals(CaseCatalog.DEFAULT) && options.isWhole();
+        new CaseRunner(workbench, options, results).run(cases, isDefaultRun && !options.has("RUNS"));
+
+        List<BenchSample> samples = results.read();
+        BenchResults all = new BenchResults(samples);
+        System.out.println(ResultTables.table(all, all.cases("")));
+        if (isDefaultRun) {
+            ManualPages.write(HOME, samples);
+        } else if (subject.equals(CaseCatalog.DEFAULT) && options.isStandard()) {
+            System.err.println(
+                    "To put these cases into the manual, run: bench/run report " + ManualPages.RESULTS + " " + path);
+        }
+        for (String failed : all.failedCases()) {
+            System.err.printf(
+                    "error: a case has failed; the logs are in %s. To repeat it, run: CASES='^%s$' bench/run %s%n",
+                    workbench.logs(), failed, subject);
+        }
+        return all.failedCases().isEmpty();
+    }
+
+    private static String describe(Workbench workbench) throws IOException {
+        return "Measured on %s with Lograft %s and Kafka %s, on %d cores with JDK %d. Kafka's client has version %s."
+                .formatted(
+                        LocalDate.now(ZoneOffset.UTC),
+                        Lograft.class.getPackage().getImplementationVersion(),
+                        workbench.kafkaVersion(),
+                        Runtime.getRuntime().availableProcessors(),
+                        Runtime.version().feature(),
+                        AppInfoParser.getVersion());
+    }
+}

@@ -1,0 +1,182 @@
+package io.lograft.bench.cases;
+
+import io.lograft.bench.cluster.BenchWait;
+import io.lograft.bench.cluster.BrokerSet;
+import io.lograft.bench.cluster.BrokerSetup;
+import io.lograft.bench.load.BenchPayload;
+import io.lograft.bench.load.BulkLoad;
+import io.lograft.bench.load.LoadDriver;
+import io.lograft.bench.load.PacedLoad;
+import io.lograft.bench.load.SdkLoadDriver;
+import io.lograft.bench.report.BenchSample;
+import io.lograft.bench.run.BenchCase;
+import io.lograft.bench.run.BenchOptions;
+import io.lograft.bench.run.BenchTrial;
+import io.lograft.client.Lograft;
+import io.lograft.client.TopicDescription;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The cases in which a broker fails under a steady load. Each fails if a record is lost. */
+final class FaultSteps {
+    static final String EVENTS = "kill-leader kill-controller pause-leader stop-leader stop-controller rolling-restart";
+    static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final BrokerSetup HEALING = new BrokerSetup(
+            4, BrokerSetup.Hardware.LOCAL, Map.of("balance.dead.after.ms", "5000", "balance.disk.max.percent", "100"));
+
+    private static final PacedLoad.Pace PACE = new PacedLoad.Pace(1_000, BenchPayload.SMALL, LoadDriver.Batching.USUAL);
+    private static final AtomicInteger SLOW_DISKS = new AtomicInteger();
+
+    private interface Fault {
+        void strike(BrokerSet brokers, int victim) throws Exception;
+    }
+
+    private FaultSteps() {}
+
+    /** A fault would not warm the brokers, so this load has none. */
+    static void warmUp(BenchTrial trial) throws Exception {
+        LatencySteps.atRate(trial, 5_000);
+    }
+
+    static BenchCase.Steps event(String name) {
+        Fault fault = switch (name) {
+            case "kill-leader", "kill-controller" -> BrokerSet::kill;
+            case "stop-leader", "stop-controller" -> BrokerSet::stop;
+            case "pause-leader" -> (brokers, victim) -> brokers.signal(victim, "STOP");
+            case "rolling-restart" -> (brokers, victim) -> restartAll(brokers);
+            default -> throw new IllegalArgumentException("EVENTS may have " + EVENTS + ", not " + name);
+        };
+        return trial -> {
+            BrokerSet brokers = trial.brokers();
+            String topic = trial.newTopic(BulkSteps.PARTITIONS, Map.of());
+            int victim = name.endsWith("controller") ? brokers.topics().controller() : plainLeader(brokers, topic, 0);
+            PacedLoad load = LatencySteps.start(trial, topic, PACE);
+            PacedLoad.Latencies latencies = whole(load, () -> {
+                fault.strike(brokers, victim);
+                Thread.sleep(trial.options().time(2));
+            });
+            trial.figure(BenchSample.LONGEST_WRITE, latencies.writeMaxMs());
+            trial.figure(BenchSample.LONGEST, latencies.maxMs());
+            trial.closeResources();
+            if (name.equals("pause-leader")) {
+                brokers.signal(victim, "CONT");
+            }
+            brokers.repair();
+        };
+    }
+
+    private static void restartAll(BrokerSet brokers) throws Exception {
+        for (int id : brokers.ids()) {
+            brokers.stop(id);
+            brokers.repair();
+        }
+    }
+
+    /** The window covers the time in which Lograft finds the slow disk, and some seconds after it. */
+    static void slowDisk(BenchTrial trial) throws Exception {
+        BrokerSet brokers = trial.brokers();
+        String topic = trial.newTopic(BulkSteps.PARTITIONS, Map.of());
+        int victim = plainLeader(brokers, topic, SLOW_DISKS.getAndIncrement());
+        PacedLoad load = LatencySteps.start(trial, topic, PACE);
+        brokers.slowDown(victim);
+        PacedLoad.Latencies first =
+                whole(load, () -> Thread.sleep(trial.options().time(10)));
+        PacedLoad.Latencies later =
+                whole(load, () -> Thread.sleep(trial.options().time(2)));
+        trial.figure(BenchSample.P50, first.p50Ms());
+        trial.figure(BenchSample.P99, first.p99Ms());
+        trial.figure("p99 after ten seconds, ms", later.p99Ms());
+        brokers.repair();
+    }
+
+    /** The time from the kill to the first move is not measured, because that is a failover. */
+    static void heal(BenchTrial trial) throws Exception {
+        BenchOptions options = trial.options();
+        BrokerSet brokers = trial.brokers();
+        int victim = brokers.ids().getLast();
+        // Each broker has three of four partitions.
+        String old = trial.newTopic(12, Map.of());
+        BulkLoad.fill(
+                trial.driver(), old, BenchPayload.KIB, options.scaled(options.number("COPY_MB", 600) * 1000L * 4 / 3));
+        trial.workbench()
+                .run(
+                        "find",
+                        brokers.directory().toString(),
+                        "-name",
+                        "*.log",
+                        "-size",
+                        "+1M",
+                        "-exec",
+                        "dd",
+                        "if={}",
+                        "iflag=nocache",
+                        "count=0",
+                        "status=none",
+                        ";");
+        String topic = trial.newTopic(12, Map.of());
+        PacedLoad load = LatencySteps.start(
+                trial,
+                topic,
+                new PacedLoad.Pace(options.number("RATE", 5_000), BenchPayload.SMALL, LoadDriver.Batching.NO_LINGER));
+        Thread.sleep(options.time(options.number("LEAD", 20)));
+        PacedLoad.Latencies before = whole(load, () -> Thread.sleep(options.time(options.number("WINDOW", 10))));
+
+        Lograft cluster = ((SdkLoadDriver) trial.driver()).cluster();
+        Supplier<Stream<TopicDescription.Partition>> partitions =
+                () -> cluster.admin().describeTopics(List.of(old, topic)).stream()
+                        .flatMap(each -> each.partitions().stream());
+        long held = partitions
+                .get()
+                .filter(each -> each.replicas().contains(victim))
+                .count();
+        brokers.kill(victim);
+        BenchWait.await(
+                "a move begins",
+                () -> partitions
+                                .get()
+                                .filter(each -> each.replicas().contains(victim)
+                                        && each.reassignment().isEmpty())
+                                .count()
+                        < held);
+        PacedLoad.Latencies during = whole(
+                load,
+                () -> trial.time(
+                        "healing",
+                        () -> BenchWait.await(
+                                "every partition is whole",
+                                () -> partitions
+                                        .get()
+                                        .allMatch(each -> !each.replicas().contains(victim)
+                                                && each.isr().size() == 3))));
+        trial.figure("p50 before the kill, ms", before.p50Ms());
+        trial.figure("p99 before the kill, ms", before.p99Ms());
+        trial.figure("p50 during healing, ms", during.p50Ms());
+        trial.figure("p99 during healing, ms", during.p99Ms());
+        trial.discardBrokers();
+    }
+
+    private static PacedLoad.Latencies whole(PacedLoad load, PacedLoad.Phase phase) throws Exception {
+        PacedLoad.Latencies latencies = load.measure(phase, PATIENCE);
+        if (latencies.missing() > 0) {
+            throw new IllegalStateException(
+                    latencies.missing() + " records were not read within " + PATIENCE.toSeconds() + " s");
+        }
+        return latencies;
+    }
+
+    /** One of the brokers that lead a partition of the topic, and that are not the controller. */
+    private static int plainLeader(BrokerSet brokers, String topic, int turn) throws Exception {
+        int controller = brokers.topics().controller();
+        List<Integer> leaders = brokers.topics().partitions(topic).stream()
+                .map(each -> each.leader().id())
+                .filter(id -> id != controller)
+                .distinct()
+                .sorted()
+                .toList();
+        return leaders.get(turn % leaders.size());
+    }
+}

@@ -1,0 +1,78 @@
+package io.lograft.bench.cases;
+
+import io.lograft.bench.cluster.LograftBrokerSet;
+import io.lograft.bench.cluster.ProcessUsage;
+import io.lograft.bench.load.BenchPayload;
+import io.lograft.bench.load.LoadDriver;
+import io.lograft.bench.load.PacedLoad;
+import io.lograft.bench.report.BenchSample;
+import io.lograft.bench.run.BenchTrial;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The cases that write at a fixed rate to a healthy cluster. */
+final class LatencySteps {
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    private LatencySteps() {}
+
+    static void atRate(BenchTrial trial, int rate) throws Exception {
+        String topic = trial.newTopic(BulkSteps.PARTITIONS, Map.of());
+        steady(trial, start(trial, topic, new PacedLoad.Pace(rate, BenchPayload.KIB, LoadDriver.Batching.LARGE)), 3);
+    }
+
+    static void keyed(BenchTrial trial, int rate, int partitions) throws Exception {
+        String topic = trial.sharedTopic(partitions, Map.of(), name -> {});
+        PacedLoad load = start(trial, topic, new PacedLoad.Pace(rate, BenchPayload.SMALL, LoadDriver.Batching.USUAL));
+        steady(trial, load, trial.options().number("WINDOW", 6));
+    }
+
+    /** Counts vary much less than times do, so they show what a change of design gains. */
+    static void counts(BenchTrial trial, int partitions) throws Exception {
+        String topic = trial.sharedTopic(partitions, Map.of(), name -> {});
+        int rate = trial.options().number("RATE", 2_000);
+        PacedLoad load = start(trial, topic, new PacedLoad.Pace(rate, BenchPayload.KIB, LoadDriver.Batching.NO_LINGER));
+        double batchesBefore = trial.lograft().metric("lograft_commit_seconds_count");
+        Map<String, Double> before = counters(trial.lograft());
+        steady(trial, load, trial.options().number("WINDOW", 8));
+        Map<String, Double> after = counters(trial.lograft());
+        double batches = trial.lograft().metric("lograft_commit_seconds_count") - batchesBefore;
+        after.forEach((name, count) -> trial.figure(name + " a batch", (count - before.get(name)) / batches));
+    }
+
+    private static Map<String, Double> counters(LograftBrokerSet brokers) throws IOException {
+        return new TreeMap<>(Map.of(
+                "context switches", (double) ProcessUsage.contextSwitches(brokers.pids()),
+                "read and write calls", (double) ProcessUsage.transfers(brokers.pids()),
+                "fsyncs", brokers.metric("lograft_flush_seconds_count")));
+    }
+
+    /** Returns when the clients have had time to connect to all brokers. */
+    static PacedLoad start(BenchTrial trial, String topic, PacedLoad.Pace pace) throws Exception {
+        PacedLoad load = trial.own(new PacedLoad(trial.driver(), topic, pace));
+        Thread.sleep(trial.options().time(1));
+        return load;
+    }
+
+    private static void steady(BenchTrial trial, PacedLoad load, int seconds) throws Exception {
+        PacedLoad.Latencies latencies = load.measure(
+                () -> trial.meter(() -> {
+                    long before = load.dueCount();
+                    Thread.sleep(trial.options().time(seconds));
+                    return load.dueCount() - before;
+                }),
+                PATIENCE);
+        boolean isBehind = !latencies.hasKeptUp() || latencies.missing() > 0;
+        // The rate is given, and the client's process also runs the simulated links.
+        trial.omit(BenchSample.RATE, BenchSample.CLIENT_CPU);
+        if (isBehind) {
+            // The CPU time would be divided by records that the brokers never got.
+            trial.omit(BenchSample.BROKER_CPU);
+        }
+        trial.figure(BenchSample.P50, latencies.p50Ms());
+        trial.figure(BenchSample.P99, latencies.p99Ms());
+        trial.figure(BenchSample.BEHIND, isBehind ? 1 : 0);
+    }
+}

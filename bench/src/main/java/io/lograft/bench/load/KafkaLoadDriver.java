@@ -1,0 +1,135 @@
+package io.lograft.bench.load;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/** Kafka's Java client, for the brokers of either system. */
+public final class KafkaLoadDriver implements LoadDriver {
+    private final String addresses;
+
+    public KafkaLoadDriver(String addresses) {
+        this.addresses = addresses;
+    }
+
+    @Override
+    public Writer writer(String topic, Batching batching) {
+        KafkaProducer<byte[], byte[]> producer = producer(Map.of(
+                "batch.size",
+                batching.bytes(),
+                "linger.ms",
+                batching.lingerMs(),
+                "compression.type",
+                batching.compression()));
+        return new Writer() {
+            @Override
+            public void send(byte[] key, byte[] value, Consumer<Throwable> done) {
+                producer.send(new ProducerRecord<>(topic, key, value), (written, failure) -> done.accept(failure));
+            }
+
+            @Override
+            public void close() {
+                producer.close(Duration.ZERO);
+            }
+        };
+    }
+
+    public KafkaProducer<byte[], byte[]> producer(Map<String, Object> settings) {
+        return new KafkaProducer<>(with(settings), new ByteArraySerializer(), new ByteArraySerializer());
+    }
+
+    @Override
+    public Reader tail(String topic) {
+        KafkaConsumer<byte[], byte[]> consumer = assigned(topic, Map.of("auto.offset.reset", "latest"));
+        return reader(consumer::poll, consumer::close);
+    }
+
+    @Override
+    public Reader replay(String topic, String group) {
+        KafkaConsumer<byte[], byte[]> consumer =
+                assigned(topic, Map.of("auto.offset.reset", "earliest", "group.id", group));
+        return reader(consumer::poll, consumer::close);
+    }
+
+    @Override
+    public Reader member(String topic, String group) {
+        KafkaConsumer<byte[], byte[]> consumer = consumer(Map.of("auto.offset.reset", "earliest", "group.id", group));
+        consumer.subscribe(List.of(topic));
+        return reader(consumer::poll, consumer::close);
+    }
+
+    @Override
+    public void createQueue(String topic, String queue) throws Exception {
+        AlterConfigOp fromStart =
+                new AlterConfigOp(new ConfigEntry("share.auto.offset.reset", "earliest"), AlterConfigOp.OpType.SET);
+        try (Admin admin = Admin.create(with(Map.of()))) {
+            admin.incrementalAlterConfigs(
+                            Map.of(new ConfigResource(ConfigResource.Type.GROUP, queue), List.of(fromStart)))
+                    .all()
+                    .get();
+        }
+    }
+
+    @Override
+    public Reader worker(String topic, String queue) {
+        KafkaShareConsumer<byte[], byte[]> consumer = new KafkaShareConsumer<>(
+                with(Map.of("group.id", queue)), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        consumer.subscribe(List.of(topic));
+        return reader(consumer::poll, consumer::close);
+    }
+
+    private KafkaConsumer<byte[], byte[]> assigned(String topic, Map<String, Object> settings) {
+        KafkaConsumer<byte[], byte[]> consumer = consumer(settings);
+        consumer.assign(consumer.partitionsFor(topic).stream()
+                .map(each -> new TopicPartition(topic, each.partition()))
+                .toList());
+        consumer.assignment().forEach(consumer::position);
+        return consumer;
+    }
+
+    /** The kernel sizes the socket's buffer, as it does for the SDK. The default of 64 KiB would slow reads down. */
+    private KafkaConsumer<byte[], byte[]> consumer(Map<String, Object> settings) {
+        Map<String, Object> all = with(settings);
+        all.put("receive.buffer.bytes", -1);
+        return new KafkaConsumer<>(all, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    }
+
+    private Map<String, Object> with(Map<String, Object> settings) {
+        Map<String, Object> all = new HashMap<>(settings);
+        all.put("bootstrap.servers", addresses);
+        return all;
+    }
+
+    private static Reader reader(Function<Duration, ConsumerRecords<byte[], byte[]>> poll, Runnable close) {
+        return new Reader() {
+            @Override
+            public void poll(Consumer<byte[]> values) {
+                poll.apply(POLL).forEach(record -> values.accept(record.value()));
+            }
+
+            @Override
+            public void close() {
+                close.run();
+            }
+        };
+    }
+
+    /** Each writer and reader has its own connections, so the driver has nothing to close. */
+    @Override
+    public void close() {}
+}

@@ -1,0 +1,74 @@
+package io.lograft.bench.report;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** A figure of the README's plot. The list is fixed beforehand, so the results do not choose what is shown. */
+record BenchHeadline(String text, String caseName, String figure) {
+    static final List<BenchHeadline> ALL = List.of(
+            new BenchHeadline("writing", "write 1 KiB", BenchSample.RATE),
+            new BenchHeadline("writing with zstd", "write 1 KiB, zstd", BenchSample.RATE),
+            new BenchHeadline("reading by one group", "read 1 KiB, one group", BenchSample.RATE),
+            new BenchHeadline("reading by five groups", "read 1 KiB, five groups", BenchSample.RATE),
+            new BenchHeadline("brokers' CPU time for writes", "write 1 KiB", BenchSample.BROKER_CPU),
+            new BenchHeadline("brokers' CPU time for reads", "read 1 KiB, one group", BenchSample.BROKER_CPU),
+            new BenchHeadline("p50 on a local disk", "keyed 1,000/s, 100 partitions", BenchSample.P50),
+            new BenchHeadline("p99 on a local disk", "keyed 1,000/s, 100 partitions", BenchSample.P99),
+            new BenchHeadline("p50 in a simulated cloud", "cloud 1,000/s, 100 partitions", BenchSample.P50),
+            new BenchHeadline("p99 in a simulated cloud", "cloud 1,000/s, 100 partitions", BenchSample.P99),
+            new BenchHeadline("the pause after a leader is killed", "kill-leader", BenchSample.LONGEST_WRITE),
+            new BenchHeadline("p99 just after one disk turns slow", "slow disk", BenchSample.P99));
+
+    /** On a shared machine, medians within a fifth of each other do not tell the systems apart. */
+    private static final double LEAD_MIN = 1.2;
+
+    private enum Outcome {
+        LOGRAFT("Lograft is ahead"),
+        LEVEL("The two are within a fifth"),
+        KAFKA("Kafka is ahead"),
+        UNKNOWN("Not compared");
+
+        private final String words;
+
+        Outcome(String words) {
+            this.words = words;
+        }
+    }
+
+    /** A Markdown list that says which system is ahead in which headline, when both have Kafka's client. */
+    static String summary(BenchResults results) {
+        StringBuilder list = new StringBuilder("With Kafka's client on both systems:\n\n");
+        for (Outcome outcome : Outcome.values()) {
+            String texts = ALL.stream()
+                    .filter(each -> each.outcome(results) == outcome)
+                    .map(BenchHeadline::text)
+                    .collect(Collectors.joining(", "));
+            if (!texts.isEmpty()) {
+                list.append("- **" + outcome.words + ":** " + texts + ".\n");
+            }
+        }
+        return list.toString();
+    }
+
+    private Outcome outcome(BenchResults results) {
+        Optional<MedianRange> kafka = results.of(caseName, BenchSample.KAFKA, figure);
+        Optional<MedianRange> lograft = results.of(caseName, BenchSample.KAFKA_CLIENT, figure);
+        boolean isKafkaBehind = results.isBehind(caseName, BenchSample.KAFKA);
+        boolean isLograftBehind = results.isBehind(caseName, BenchSample.KAFKA_CLIENT);
+        if (kafka.isEmpty() || lograft.isEmpty() || (isKafkaBehind && isLograftBehind)) {
+            return Outcome.UNKNOWN;
+        }
+        if (isKafkaBehind || isLograftBehind) {
+            return isKafkaBehind ? Outcome.LOGRAFT : Outcome.KAFKA;
+        }
+        double ratio = lograft.get().median() / kafka.get().median();
+        double lead = BenchSample.isRate(figure) ? ratio : 1 / ratio;
+        return lead >= LEAD_MIN ? Outcome.LOGRAFT : lead <= 1 / LEAD_MIN ? Outcome.KAFKA : Outcome.LEVEL;
+    }
+
+    String title() {
+        String unit = figure.substring(figure.lastIndexOf(", ") + 1).strip();
+        return text + ", " + unit + (BenchSample.isRate(figure) ? " (more is better)" : "");
+    }
+}

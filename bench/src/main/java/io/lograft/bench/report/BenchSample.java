@@ -1,0 +1,52 @@
+package io.lograft.bench.report;
+
+import java.util.Locale;
+
+/** One figure of one round, which is one line of a file of results. */
+public record BenchSample(String caseName, String system, int round, String figure, double value) {
+    public static final String KAFKA = "Kafka";
+    public static final String KAFKA_CLIENT = "Lograft, Kafka's client";
+    public static final String SDK = "Lograft, SDK";
+
+    public static final String RATE = "1,000 records/s";
+    public static final String BROKER_CPU = "brokers' CPU, µs a record";
+    public static final String CLIENT_CPU = "client's CPU, µs a record";
+    public static final String P50 = "p50, ms";
+    public static final String P99 = "p99, ms";
+    public static final String LONGEST = "longest time until a record is read, ms";
+    public static final String LONGEST_WRITE = "longest time until a write is acknowledged, ms";
+
+    /** It is 1 in a round in which the system did not keep up with the rate, and otherwise 0. */
+    public static final String BEHIND = "behind";
+
+    /** The share of the CPU time of brokers and client that their JIT compilers took. */
+    public static final String COMPILING = "compiling";
+
+    /** The round ended with an error, or the run had no time left for it. */
+    public static final String FAILED = "failed";
+
+    static final String NOTE = "note";
+
+    /** A sentence about the whole run. */
+    public static BenchSample note(String text) {
+        return new BenchSample(NOTE, "", 0, text, 0);
+    }
+
+    /** More is better for a rate, and less for every other figure. */
+    static boolean isRate(String figure) {
+        return figure.endsWith("/s");
+    }
+
+    static BenchSample parse(String line) {
+        String[] fields = line.split("\t", -1);
+        if (fields.length != 5) {
+            throw new IllegalArgumentException("a result has five fields with tabs between them, unlike: " + line);
+        }
+        return new BenchSample(
+                fields[0], fields[1], Integer.parseInt(fields[2]), fields[3], Double.parseDouble(fields[4]));
+    }
+
+    String line() {
+        return String.format(Locale.ROOT, "%s\t%s\t%d\t%s\t%.4f", caseName, system, round, figure, value);
+    }
+}

@@ -1,0 +1,22 @@
+package io.lograft.bench.report;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+
+/** The raw results of a run. Each round is appended when it ends, so a run that is cut short keeps what it has. */
+public record ResultFile(Path path) {
+    public void append(List<BenchSample> samples) throws IOException {
+        Files.write(
+                path,
+                samples.stream().map(BenchSample::line).toList(),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
+    }
+
+    public List<BenchSample> read() throws IOException {
+        return Files.readAllLines(path).stream().map(BenchSample::parse).toList();
+    }
+}

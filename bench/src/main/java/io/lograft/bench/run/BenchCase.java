@@ -1,0 +1,66 @@
+package io.lograft.bench.run;
+
+import io.lograft.bench.cluster.BrokerSetup;
+import java.util.List;
+
+/**
+ * One thing that is measured, round after round, for each contender in turn.
+ *
+ * @param seconds its share of the default run's time
+ * @param after the cases that a contender must have kept up with to take part in this one
+ */
+public record BenchCase(
+        String name,
+        BrokerSetup shape,
+        Steps steps,
+        List<Contender> contenders,
+        int rounds,
+        WarmUpPlan warmUp,
+        int seconds,
+        List<String> after) {
+
+    /** One round for one contender. */
+    public interface Steps {
+        void run(BenchTrial trial) throws Exception;
+    }
+
+    /** A case with a warm-up and three rounds, for all contenders. */
+    public static BenchCase of(String name, BrokerSetup shape, Steps steps) {
+        WarmUpPlan warmUp = new WarmUpPlan(WarmUpPlan.When.ALWAYS, steps);
+        return new BenchCase(name, shape, steps, List.of(Contender.values()), 3, warmUp, 0, List.of());
+    }
+
+    public BenchCase only(Contender... allowed) {
+        List<Contender> left =
+                contenders.stream().filter(List.of(allowed)::contains).toList();
+        return new BenchCase(name, shape, steps, left, rounds, warmUp, seconds, after);
+    }
+
+    public BenchCase withRounds(int count) {
+        return new BenchCase(name, shape, steps, contenders, count, warmUp, seconds, after);
+    }
+
+    public BenchCase withoutWarmUp() {
+        return with(new WarmUpPlan(WarmUpPlan.When.NEVER, steps));
+    }
+
+    public BenchCase warmedIfCold() {
+        return warmedIfCold(steps);
+    }
+
+    public BenchCase warmedIfCold(Steps load) {
+        return with(new WarmUpPlan(WarmUpPlan.When.IF_COLD, load));
+    }
+
+    private BenchCase with(WarmUpPlan plan) {
+        return new BenchCase(name, shape, steps, contenders, rounds, plan, seconds, after);
+    }
+
+    public BenchCase within(int share) {
+        return new BenchCase(name, shape, steps, contenders, rounds, warmUp, share, after);
+    }
+
+    public BenchCase following(List<String> easier) {
+        return new BenchCase(name, shape, steps, contenders, rounds, warmUp, seconds, easier);
+    }
+}

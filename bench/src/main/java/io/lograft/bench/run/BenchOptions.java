@@ -1,0 +1,98 @@
+package io.lograft.bench.run;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The variables of the environment that choose and size the cases. An empty variable counts as not set. */
+public record BenchOptions(Map<String, String> variables) {
+    private static final int SMOKE_SCALE_MAX = 10;
+    private static final int WARM_UP_SECONDS_MAX = 180;
+
+    public boolean has(String name) {
+        return !text(name, "").isEmpty();
+    }
+
+    public String text(String name, String otherwise) {
+        String value = variables.getOrDefault(name, "").strip();
+        return value.isEmpty() ? otherwise : value;
+    }
+
+    public int number(String name, int otherwise) {
+        return positive(name, text(name, String.valueOf(otherwise)));
+    }
+
+    public List<Integer> numbers(String name, String otherwise) {
+        return words(name, otherwise).stream().map(word -> positive(name, word)).toList();
+    }
+
+    public List<String> words(String name, String otherwise) {
+        return List.of(text(name, otherwise).split("[ ,]+", -1));
+    }
+
+    private static int positive(String name, String text) {
+        if (!text.matches("[1-9]\\d{0,8}")) {
+            throw new IllegalArgumentException(name + " must be a whole number above 0, not " + text);
+        }
+        return Integer.parseInt(text);
+    }
+
+    /** A size at the run's scale. */
+    public int scaled(long size) {
+        return (int) Math.max(1, size * number("SCALE", 100) / 100);
+    }
+
+    /** A time at the run's scale. */
+    public Duration time(double seconds) {
+        return Duration.ofMillis(Math.max(300, scaled((long) (seconds * 1000))));
+    }
+
+    int warmUpSecondsMax() {
+        return text("WARM_UP", "").equals("no") ? 0 : number("WARM_UP", WARM_UP_SECONDS_MAX);
+    }
+
+    /** Whether all systems are measured as the manual describes it, so that the results are fit for it. */
+    public boolean isStandard() {
+        return Stream.of("WARM_UP", "RECORDS", "WINDOW", "RATES").noneMatch(this::has)
+                && systems().size() == Contender.values().length
+                && number("SCALE", 100) == 100;
+    }
+
+    /** Whether the run is a standard one that leaves out no case. */
+    public boolean isWhole() {
+        return isStandard() && !has("CASES");
+    }
+
+    /** The cases that the variables ask for, with their contenders and rounds. */
+    public List<BenchCase> select(List<BenchCase> cases) {
+        Pattern names = Pattern.compile(text("CASES", ""));
+        boolean isSmoke = number("SCALE", 100) <= SMOKE_SCALE_MAX;
+        boolean staysCold = text("WARM_UP", isSmoke ? "no" : "").equals("no");
+        List<BenchCase> selected = cases.stream()
+                .filter(each -> names.matcher(each.name()).find())
+                .map(each -> each.only(systems().toArray(Contender[]::new))
+                        .withRounds(number("RUNS", isSmoke ? 1 : each.rounds())))
+                .map(each -> staysCold ? each.withoutWarmUp() : each)
+                .filter(each -> !each.contenders().isEmpty())
+                .toList();
+        if (selected.isEmpty()) {
+            throw new IllegalArgumentException("CASES and SYSTEMS leave none of these cases:\n"
+                    + cases.stream().map(BenchCase::name).collect(Collectors.joining("\n")));
+        }
+        return selected;
+    }
+
+    private Set<Contender> systems() {
+        return words("SYSTEMS", text("KAFKA_PEER", "").equals("none") ? "Lograft SDK" : "Kafka Lograft SDK").stream()
+                .map(word -> Stream.of(Contender.values())
+                        .filter(contender -> contender.shortName.equals(word))
+                        .findFirst()
+                        .orElseThrow(() ->
+                                new IllegalArgumentException("SYSTEMS may have Kafka, Lograft and SDK, not " + word)))
+                .collect(Collectors.toSet());
+    }
+}

@@ -1,0 +1,187 @@
+package io.lograft.bench.run;
+
+import io.lograft.bench.cluster.BrokerSet;
+import io.lograft.bench.cluster.LograftBrokerSet;
+import io.lograft.bench.cluster.ProcessUsage;
+import io.lograft.bench.cluster.TopicKeeper;
+import io.lograft.bench.cluster.Workbench;
+import io.lograft.bench.load.KafkaLoadDriver;
+import io.lograft.bench.load.LoadDriver;
+import io.lograft.bench.load.PacedLoad;
+import io.lograft.bench.load.SdkLoadDriver;
+import io.lograft.bench.report.BenchSample;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** One round of a case for one contender. It gives the steps their brokers, client and topics, and takes the figures. */
+public final class BenchTrial {
+    private static final AtomicInteger NAMES = new AtomicInteger();
+
+    /** The brokers delete a topic's files after they have answered, which must not count for the next trial. */
+    private static final Duration DELETION = Duration.ofMillis(600);
+
+    private final Workbench workbench;
+    private final BenchOptions options;
+    private final LiveClusters clusters;
+    private final Contender contender;
+    private final Map<String, Double> figures = new LinkedHashMap<>();
+    private final Deque<Closeable> resources = new ConcurrentLinkedDeque<>();
+    private final Set<String> ownTopics = new HashSet<>();
+    private LoadDriver driver;
+
+    /** Work whose cost is measured. It returns the number of its records. */
+    public interface Work {
+        long run() throws Exception;
+    }
+
+    /** Fills a new topic. */
+    public interface Filling {
+        void fill(String topic) throws Exception;
+    }
+
+    BenchTrial(Workbench workbench, BenchOptions options, LiveClusters clusters, Contender contender) {
+        this.workbench = workbench;
+        this.options = options;
+        this.clusters = clusters;
+        this.contender = contender;
+    }
+
+    public Workbench workbench() {
+        return workbench;
+    }
+
+    public BenchOptions options() {
+        return options;
+    }
+
+    public BrokerSet brokers() throws Exception {
+        return clusters.of(contender);
+    }
+
+    public LograftBrokerSet lograft() throws Exception {
+        return (LograftBrokerSet) clusters.of(Contender.SDK);
+    }
+
+    public BrokerSet kafka() throws Exception {
+        return clusters.of(Contender.KAFKA);
+    }
+
+    /** Deletes the cluster, so that the next use starts a new one. */
+    public void discardBrokers() throws IOException {
+        closeResources();
+        ownTopics.clear();
+        clusters.discard(contender);
+    }
+
+    public LoadDriver driver() throws Exception {
+        if (driver == null) {
+            driver =
+                    own(contender == Contender.SDK ? new SdkLoadDriver(lograft().grpcAddresses()) : kafkaClient());
+        }
+        return driver;
+    }
+
+    /** Kafka's client, whichever the contender has. */
+    public KafkaLoadDriver kafkaClient() throws Exception {
+        return new KafkaLoadDriver(brokers().kafkaAddresses());
+    }
+
+    /** Closes the resource at the end of the trial. */
+    public <T extends Closeable> T own(T resource) {
+        resources.push(resource);
+        return resource;
+    }
+
+    /** A name that no other topic or group of the run has. */
+    public String newName() {
+        return "bench-" + NAMES.incrementAndGet();
+    }
+
+    /** Creates a topic, which is deleted at the end of the trial. */
+    public String newTopic(int partitions, Map<String, String> settings) throws Exception {
+        String name = newName();
+        brokers().topics().create(name, partitions, settings);
+        ownTopics.add(name);
+        return name;
+    }
+
+    /** A topic that all rounds of the case use. The first of them creates and fills it. */
+    public String sharedTopic(int partitions, Map<String, String> settings, Filling filling) throws Exception {
+        TopicKeeper topics = brokers().topics();
+        Optional<String> existing = topics.names().stream()
+                .filter(name -> name.startsWith("shared-"))
+                .findFirst();
+        if (existing.isPresent()) {
+            return existing.get();
+        }
+        String name = "shared-" + newName();
+        topics.create(name, partitions, settings);
+        filling.fill(name);
+        return name;
+    }
+
+    public void figure(String name, double value) {
+        figures.put(name, value);
+    }
+
+    /** Notes how many milliseconds a phase takes. */
+    public void time(String name, PacedLoad.Phase phase) throws Exception {
+        long startNs = System.nanoTime();
+        phase.run();
+        figure(name + ", ms", (System.nanoTime() - startNs) / 1e6);
+    }
+
+    /** Notes the rate of the work, and the CPU time that brokers and client take for each of its records. */
+    public void meter(Work work) throws Exception {
+        List<Long> pids = brokers().pids();
+        List<Long> self = List.of(ProcessHandle.current().pid());
+        ProcessUsage brokersBefore = ProcessUsage.of(pids);
+        ProcessUsage clientBefore = ProcessUsage.of(self);
+        long startNs = System.nanoTime();
+        double records = (double) work.run();
+        double ms = (System.nanoTime() - startNs) / 1e6;
+        ProcessUsage brokers = ProcessUsage.of(pids).since(brokersBefore);
+        ProcessUsage client = ProcessUsage.of(self).since(clientBefore);
+        figure(BenchSample.RATE, records / ms);
+        figure(BenchSample.BROKER_CPU, brokers.workMicros() / records);
+        figure(BenchSample.CLIENT_CPU, client.workMicros() / records);
+        double compilers = (double) (brokers.compilerMicros() + client.compilerMicros());
+        figure(BenchSample.COMPILING, compilers / Math.max(1, compilers + brokers.workMicros() + client.workMicros()));
+    }
+
+    /** Leaves out figures of {@link #meter} that mean nothing in this case. */
+    public void omit(String... names) {
+        List.of(names).forEach(figures::remove);
+    }
+
+    Map<String, Double> figures() {
+        return figures;
+    }
+
+    /** Closes the clients, and deletes the trial's topics. */
+    void end() throws Exception {
+        closeResources();
+        if (!ownTopics.isEmpty()) {
+            brokers().topics().delete(ownTopics);
+            Thread.sleep(DELETION);
+        }
+    }
+
+    /** Closes the clients now. A later use gets a new driver. */
+    public void closeResources() throws IOException {
+        driver = null;
+        for (Closeable resource = resources.poll(); resource != null; resource = resources.poll()) {
+            resource.close();
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.lograft.bench.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lograft.bench.cases.CaseCatalog;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class BenchOptionsTest {
+    @Test
+    void variablesChooseCasesSystemsAndRounds() {
+        BenchOptions options = new BenchOptions(Map.of("CASES", "lz4", "SYSTEMS", "Kafka SDK", "RUNS", "7"));
+
+        assertThat(select(options)).singleElement().satisfies(only -> {
+            assertThat(only.name()).isEqualTo("write 1 KiB, lz4");
+            assertThat(only.contenders()).containsExactly(Contender.KAFKA, Contender.SDK);
+            assertThat(only.rounds()).isEqualTo(7);
+        });
+        assertThat(options.isWhole()).isFalse();
+    }
+
+    @Test
+    void theDefaultRunIsPlannedForLessThan25Minutes() {
+        assertThat(select(new BenchOptions(Map.of())).stream()
+                        .mapToInt(BenchCase::seconds)
+                        .sum())
+                .isLessThan(25 * 60);
+    }
+
+    @Test
+    void aSmokeRunDoesNotWriteTheManual() {
+        assertThat(new BenchOptions(Map.of("RUNS", "5")).isWhole()).isTrue();
+        assertThat(new BenchOptions(Map.of("SCALE", "5")).isWhole()).isFalse();
+        assertThat(new BenchOptions(Map.of("RECORDS", "5")).isWhole()).isFalse();
+    }
+
+    @Test
+    void aCaseOfTheDefaultRunNeverMeasuresColdBrokersWhenItRunsAlone() {
+        assertThat(select(new BenchOptions(Map.of())))
+                .allSatisfy(each -> assertThat(each.warmUp().isDue(0, false))
+                        .as(each.name())
+                        .isTrue());
+    }
+
+    @Test
+    void theWarmUpIsANumberOfSecondsOrNo() {
+        assertThat(new BenchOptions(Map.of("WARM_UP", "20")).warmUpSecondsMax()).isEqualTo(20);
+        assertThat(new BenchOptions(Map.of("WARM_UP", "no")).warmUpSecondsMax()).isZero();
+    }
+
+    @Test
+    void aBadVariableIsNamed() {
+        assertThatThrownBy(() -> select(new BenchOptions(Map.of("RUNS", "many"))))
+                .hasMessageContaining("RUNS must be");
+        assertThatThrownBy(() -> select(new BenchOptions(Map.of("SYSTEMS", "NATS"))))
+                .hasMessageContaining("not NATS");
+        assertThatThrownBy(() -> select(new BenchOptions(Map.of("CASES", "nothing"))))
+                .hasMessageContaining("slow disk");
+    }
+
+    private static List<BenchCase> select(BenchOptions options) {
+        return options.select(new CaseCatalog(options).of(CaseCatalog.DEFAULT));
+    }
+}
