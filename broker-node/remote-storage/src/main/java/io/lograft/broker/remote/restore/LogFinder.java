@@ -194,7 +194,10 @@ record LogFinder(BucketReader bucket, ClusterImage saved, long wallMs) {
                                 + extent.startOffset() + " to " + (extent.endOffset() - 1);
                         return hasGap
                                 ? found.leaving(note + "; the older objects are not used, because one is lost")
-                                : found.with(note + "; records that were deleted from its start may be back");
+                                : found.with(note + "; records that were deleted from its start may be back"
+                                        + (extent.isBackup()
+                                                ? ", and keys that were written again later may be missing"
+                                                : ""));
                     });
                 }));
     }

@@ -146,7 +146,7 @@ final class Audits implements CombinedPart {
             boolean isRepeated = false;
             for (Write wanted : lastOfEachKey(needed).values()) {
                 Write shown = table.get(wanted.key);
-                if (shown != null && shown.offset >= wanted.offset) {
+                if (shown == null ? ledger.isReplacedByLostRecord(wanted) : shown.offset >= wanted.offset) {
                     continue;
                 }
                 if (!mayBeDeleted(wanted)) {

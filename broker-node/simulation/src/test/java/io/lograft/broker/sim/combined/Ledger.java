@@ -58,6 +58,8 @@ final class Ledger {
         int leaderEpoch;
         long uploadedEnd;
         long compactedBelow;
+        /** Where a first upload ends that was restored although it was never completed. */
+        long unfinishedEnd;
     }
 
     Ledger(CombinedRun run) {
@@ -217,6 +219,9 @@ final class Ledger {
             run.tally().count(Tally.Event.TAIL_LOST);
         }
 
+        if (history.uploadedEnd == 0 && history.compactedBelow > cut.end()) {
+            history.unfinishedEnd = cut.end();
+        }
         history.compactedBelow = 0;
     }
 
@@ -261,6 +266,13 @@ final class Ledger {
     /** True if objects without a manifest may end before the newer values that compaction has kept. */
     boolean isCompactedBeyondUploads(PartitionId partition) {
         return history(partition).compactedBelow > history(partition).uploadedEnd;
+    }
+
+    /** True if the record was in no completed upload, and compaction may have removed it for one that the restore has cut off. */
+    boolean isReplacedByLostRecord(Write write) {
+        return write.offset < history(write.partition.id()).unfinishedEnd
+                && sent(write.partition.id()).stream()
+                        .anyMatch(other -> other.key.equals(write.key) && !survives(other));
     }
 
     /** The records below have expired. */
