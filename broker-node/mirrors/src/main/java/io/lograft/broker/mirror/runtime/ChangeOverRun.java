@@ -4,6 +4,7 @@ import io.lograft.broker.mirror.ChangeOverCore;
 import io.lograft.broker.mirror.ChangeOverEffect;
 import io.lograft.broker.mirror.ChangeOverEvent;
 import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.mirror.OffsetCopy;
 import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.model.Amount;
@@ -154,7 +155,7 @@ final class ChangeOverRun implements MirrorLoop.Work {
     }
 
     private CompletableFuture<ChangeOverEvent> copyOffsets(Set<String> topics, List<String> earlierNotes) {
-        OffsetSync sync = new OffsetSync(context, mirror, loop);
+        OffsetSync sync = new OffsetSync(context, mirror, loop, OffsetCopy.LAST);
         return sync.read(topics::contains)
                 .thenCompose(
                         read -> sync.commitReached(latestSurvey.orElseThrow().copies()))

@@ -3,6 +3,7 @@ package io.lograft.broker.mirror.runtime;
 import io.lograft.broker.mirror.CopyReport;
 import io.lograft.broker.mirror.GroupsAtRisk;
 import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.mirror.OffsetCopy;
 import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Mirror;
@@ -73,7 +74,7 @@ final class MirrorUpkeep implements MirrorLoop.Work {
         this.context = context;
         this.mirror = mirror;
         this.loop = context.loop("mirror-upkeep", mirror, this);
-        this.offsetSync = new OffsetSync(context, mirror, loop);
+        this.offsetSync = new OffsetSync(context, mirror, loop, OffsetCopy.REGULAR);
         this.topicsAtMs = nowMs();
         this.readAtMs = topicsAtMs;
         this.accessAtMs = topicsAtMs;

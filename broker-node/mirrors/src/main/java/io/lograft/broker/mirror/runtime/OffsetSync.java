@@ -8,6 +8,7 @@ import io.lograft.broker.mirror.MirrorException;
 import io.lograft.broker.mirror.NameFilter;
 import io.lograft.broker.mirror.OffsetBarrier;
 import io.lograft.broker.mirror.OffsetBarrier.Reading;
+import io.lograft.broker.mirror.OffsetCopy;
 import io.lograft.broker.mirror.QueueCopy;
 import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.broker.mirror.SourceCluster.GroupState;
@@ -62,16 +63,18 @@ final class OffsetSync {
     private final MirrorContext context;
     private final Mirror mirror;
     private final MirrorLoop loop;
+    private final OffsetCopy copy;
     private final QueueSync queueSync;
     private final GroupOffsetPolicy policy = new GroupOffsetPolicy();
     private final OffsetBarrier barrier = new OffsetBarrier();
     private List<String> notesOnSource = List.of();
 
-    OffsetSync(MirrorContext context, Mirror mirror, MirrorLoop loop) {
+    OffsetSync(MirrorContext context, Mirror mirror, MirrorLoop loop, OffsetCopy copy) {
         this.context = context;
         this.mirror = mirror;
         this.loop = loop;
-        this.queueSync = new QueueSync(context, mirror.name(), loop);
+        this.copy = copy;
+        this.queueSync = new QueueSync(context, mirror.name(), loop, copy);
     }
 
     /** The selected groups of all the source's brokers. */
@@ -199,6 +202,7 @@ final class OffsetSync {
                                                     .id(),
                                             partition.partition()),
                                     position));
+                    copy.requireTurn(offsets.keySet(), context.image());
                     return offsets.isEmpty()
                             ? CompletableFuture.<Void>completedFuture(null)
                             : context.peers().commit(group, offsets);

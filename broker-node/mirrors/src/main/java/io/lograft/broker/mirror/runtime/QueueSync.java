@@ -1,6 +1,7 @@
 package io.lograft.broker.mirror.runtime;
 
 import io.lograft.broker.concurrent.Futures;
+import io.lograft.broker.mirror.OffsetCopy;
 import io.lograft.broker.mirror.QueueCopy;
 import io.lograft.model.PartitionId;
 import java.util.HashMap;
@@ -18,13 +19,15 @@ final class QueueSync {
     private final MirrorContext context;
     private final String mirror;
     private final Executor loop;
+    private final OffsetCopy copy;
     private final Map<String, QueueCopy> copied = new HashMap<>();
     private long renewedAtMs;
 
-    QueueSync(MirrorContext context, String mirror, Executor loop) {
+    QueueSync(MirrorContext context, String mirror, Executor loop, OffsetCopy copy) {
         this.context = context;
         this.mirror = mirror;
         this.loop = loop;
+        this.copy = copy;
         this.renewedAtMs = context.clock().nowMs();
     }
 
@@ -48,10 +51,15 @@ final class QueueSync {
                 .thenAccept(replies -> replies.forEach(MirrorContext::check))
                 .thenCompose(changed -> starts(queue, wanted.starts().keySet()))
                 .thenApply(wanted::resets)
-                .thenCompose(resets -> resets.isEmpty()
-                        ? CompletableFuture.<Void>completedFuture(null)
-                        : context.peers().resetQueue(queue, resets))
+                .thenCompose(resets -> reset(queue, resets))
                 .thenRunAsync(() -> copied.put(queue, wanted), loop);
+    }
+
+    private CompletableFuture<Void> reset(String queue, Map<PartitionId, Long> resets) {
+        copy.requireTurn(resets.keySet(), context.image());
+        return resets.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : context.peers().resetQueue(queue, resets);
     }
 
     private CompletableFuture<Map<PartitionId, Long>> starts(String queue, Set<PartitionId> partitions) {

@@ -1,0 +1,25 @@
+package io.lograft.broker.mirror;
+
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import java.util.Collection;
+
+/** The two copies of a source's offsets, which may run at the same time on different brokers. Pure. */
+public enum OffsetCopy {
+    /** Repeats while the topics are mirrored. Its offsets may be older than those of the last copy, and must not replace them. */
+    REGULAR,
+    /** That of a promotion, after the topics have stopped. */
+    LAST;
+
+    /** To be called right before offsets are changed here. It throws a {@link MirrorException} that can be retried. */
+    public void requireTurn(Collection<PartitionId> partitions, ClusterImage image) {
+        boolean isStopped = partitions.stream()
+                .flatMap(partition -> image.mirrors().link(partition.topic()).stream())
+                .anyMatch(link -> link.state() != TopicLink.State.MIRRORING);
+        if (this == REGULAR && isStopped) {
+            throw new MirrorException(ErrorCode.BUSY, "a promotion or failover has stopped their topics");
+        }
+    }
+}
