@@ -98,8 +98,12 @@ final class GroupReader {
     }
 
     private void fetchOffset(Incarnation partition, Consumer<Optional<Polled>> answer) {
+        int undeletionCount = run.ledger().undeletionCount(partition.id().topic());
         fetchOffsets(reply -> {
-            if (reply.isEmpty() || reply.get().unstable().contains(partition.id()) || !cluster.has(partition)) {
+            // A deletion revokes the partition, so a member asks again after the restore.
+            boolean isAssigned = cluster.has(partition)
+                    && run.ledger().undeletionCount(partition.id().topic()) == undeletionCount;
+            if (reply.isEmpty() || reply.get().unstable().contains(partition.id()) || !isAssigned) {
                 answer.accept(Optional.empty());
                 return;
             }

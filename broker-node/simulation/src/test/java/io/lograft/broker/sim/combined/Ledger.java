@@ -32,6 +32,9 @@ final class Ledger {
     /** The name that each topic was created with. */
     private final Map<TopicId, String> kinds = new HashMap<>();
 
+    /** How often each topic has come back after a deletion. */
+    private final Map<TopicId, Integer> undeletions = new HashMap<>();
+
     /** The deleted topics whose purge has begun. */
     private final Set<TopicId> forfeited = new HashSet<>();
 
@@ -147,6 +150,7 @@ final class Ledger {
             boolean isBack =
                     kinds.putIfAbsent(topic.id(), topic.name()) != null && RestoreRules.isNew(before, topic.id());
             if (before.remote().isRestorable(topic.id()) && !topic.isSealed()) {
+                undeletions.merge(topic.id(), 1, Integer::sum);
                 run.tally()
                         .count(
                                 before.hostedTopic(topic.id()).isPresent()
@@ -234,6 +238,10 @@ final class Ledger {
     /** The name that the partition's topic was created with. */
     String kind(PartitionId partition) {
         return kinds.get(partition.topic());
+    }
+
+    int undeletionCount(TopicId topic) {
+        return undeletions.getOrDefault(topic, 0);
     }
 
     /** True once nothing of the topic has to come back. */
