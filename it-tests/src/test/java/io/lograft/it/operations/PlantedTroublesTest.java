@@ -243,8 +243,10 @@ class PlantedTroublesTest {
         logs.freeze();
         metadata.freeze();
         write(ProducerRecord.of("orders", "not for broker 3"));
+        // Its lag takes the replica out of the ISR about when its broker is found sick.
         operator.sees(
-                "partition explain orders:0", "lacks its replica at broker 3, which (is .* behind|has not caught up)");
+                "partition explain orders:0",
+                "lacks its replica at broker 3, (which is .* behind|which has not caught up|and broker 3 is sick)");
         fires("UnderReplicated");
         fires("VoterStalled");
         logs.thaw();
