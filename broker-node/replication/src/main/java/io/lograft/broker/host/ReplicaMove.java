@@ -3,6 +3,7 @@ package io.lograft.broker.host;
 import io.lograft.broker.cluster.ControllerLink;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.host.life.LifeEvent;
+import io.lograft.broker.host.life.Place;
 import io.lograft.broker.host.life.ReplicaLife;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.io.FileStore;
@@ -87,7 +88,7 @@ final class ReplicaMove {
                 move.from().storage(),
                 move.to().storage());
         runtime = move.from().replicas().replica(move.id()).orElse(null);
-        if (runtime == null) {
+        if (runtime == null || !isRunning()) {
             ended.accept(notRunning());
             return;
         }
@@ -100,6 +101,17 @@ final class ReplicaMove {
         }
         runtime.storage().holdFiles(true);
         FileWork.then(runtime.storage().state(), means.loop(), this::copy, failed -> cancel(refusal(failed)));
+    }
+
+    /** While a move waits or copies, its topic may get another name, and another topic may get this one. */
+    private boolean isRunning() {
+        return !runtime.isStopped()
+                && !runtime.hasFailed()
+                && means.replicas()
+                        .life(move.name())
+                        .filter(life -> life.state() == ReplicaLife.State.RUNNING)
+                        .flatMap(ReplicaLife::place)
+                        .equals(Optional.of(new Place(move.id(), move.from().id())));
     }
 
     /** Step 1. */
@@ -133,13 +145,7 @@ final class ReplicaMove {
 
     /** Step 2. */
     private void swap(ReplicaCopy copy, LogDirectory.Checkpoint before) {
-        boolean isRunning = !runtime.isStopped()
-                && !runtime.hasFailed()
-                && means.replicas()
-                        .life(move.name())
-                        .filter(life -> life.state() == ReplicaLife.State.RUNNING)
-                        .isPresent();
-        if (!isRunning || means.isStopped()) {
+        if (!isRunning() || means.isStopped()) {
             cancel(notRunning());
             return;
         }

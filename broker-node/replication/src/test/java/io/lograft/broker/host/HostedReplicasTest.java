@@ -624,6 +624,25 @@ final class HostedReplicasTest {
         }
     }
 
+    /** The metadata of this test still name the former topic, as a move does that has waited for its turn. */
+    @Test
+    void aMoveOfADeletedTopicLeavesTheNewTopicOfThatNameAlone() throws IOException {
+        createInMetadata(OLD);
+        broker.configure(NEW);
+        broker.configure(sealed(OLD));
+        appendTwoSegments(broker.running(NEW).log());
+        PartitionRuntime deleted = broker.registry.findHosted(OLD.id()).orElseThrow();
+        try (DirectoryMoves moves = new DirectoryMoves(
+                broker, broker.metadataLoop, broker.hosts, broker.replicas, Runnable::run, Long.MAX_VALUE)) {
+            moves.move(OLD.name(), broker.second.id.toString());
+            broker.pass(0);
+
+            assertThat(deleted.isStopped()).isFalse();
+            assertThat(broker.replicas.life(NEW.name()).orElseThrow().state()).isEqualTo(ReplicaLife.State.RUNNING);
+            assertThat(moves.list()).singleElement().asString().contains("does not run here now");
+        }
+    }
+
     // ---- another name
 
     private static ReplicaSpec sealed(ReplicaSpec replica) {
