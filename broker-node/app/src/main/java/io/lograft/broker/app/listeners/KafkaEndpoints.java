@@ -168,13 +168,13 @@ public final class KafkaEndpoints implements AutoCloseable {
         }
         for (Reservation reserved : reservations) {
             try {
-                reserved.port().close();
-                listeners.add(new KafkaListener(
-                        transport,
-                        reserved.port().address(),
-                        listeners.size(),
-                        service,
-                        () -> transport.detour(others.ownGrpc())));
+                listeners.add(reserved.port()
+                        .handOver(address -> new KafkaListener(
+                                transport,
+                                address,
+                                listeners.size(),
+                                service,
+                                () -> transport.detour(others.ownGrpc()))));
             } catch (IOException taken) {
                 tolerateIfDefault(reserved.configured(), taken);
                 // The default is a single listener.

@@ -6,6 +6,8 @@ import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.net.UnknownHostException;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * A port that a starting broker will listen at. Until then it refuses connections, as that of a stopped broker does.
@@ -13,6 +15,15 @@ import java.nio.channels.SocketChannel;
 final class ReservedPort implements AutoCloseable {
     /** Other systems drop the connections to a bound port that does not listen, so clients would wait for a timeout. */
     private static final boolean IS_HELD = System.getProperty("os.name").equals("Linux");
+
+    private static final int LISTEN_ATTEMPTS = 40;
+    private static final Duration LISTEN_PAUSE = Duration.ofMillis(50);
+
+    /** Opens a listener. */
+    @FunctionalInterface
+    interface Opening<T> {
+        T listenAt(InetSocketAddress address) throws IOException;
+    }
 
     private final SocketChannel socket;
     private final InetSocketAddress address;
@@ -53,7 +64,22 @@ final class ReservedPort implements AutoCloseable {
         return address;
     }
 
-    /** Frees the port for its listener. */
+    /**
+     * Frees the port, and opens its listener. The port can stay in use for a moment, for example while a program that
+     * lists open files refers to the reservation. So this tries for two seconds before it throws.
+     */
+    <T> T handOver(Opening<T> opening) throws IOException {
+        close();
+        for (int attempt = 1; attempt < LISTEN_ATTEMPTS; attempt++) {
+            try {
+                return opening.listenAt(address);
+            } catch (IOException stillInUse) {
+                LockSupport.parkNanos(LISTEN_PAUSE.toNanos());
+            }
+        }
+        return opening.listenAt(address);
+    }
+
     @Override
     public void close() throws IOException {
         socket.close();

@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 final class ReservedPortTest {
@@ -24,6 +25,20 @@ final class ReservedPortTest {
         }
         try (ServerSocket listener = new ServerSocket(number, 1, LOOPBACK)) {
             assertThat(listener.getLocalPort()).isEqualTo(number);
+        }
+    }
+
+    @Test
+    void aPortThatStaysInUseForAMomentIsHandedOverAllTheSame() throws IOException {
+        AtomicInteger attempts = new AtomicInteger();
+        try (ReservedPort port = ReservedPort.at(new InetSocketAddress(LOOPBACK, 0));
+                ServerSocket listener = port.handOver(address -> {
+                    if (attempts.incrementAndGet() < 3) {
+                        throw new BindException("Address already in use");
+                    }
+                    return new ServerSocket(address.getPort(), 1, LOOPBACK);
+                })) {
+            assertThat(listener.getLocalPort()).isEqualTo(port.address().getPort());
         }
     }
 
