@@ -171,12 +171,15 @@ final class BackupCommands {
         List<String> steps = new ArrayList<>(List.of(
                 "move metadata.dir of every other broker away; if it is also a log directory, move only its folder \"metadata\"",
                 "start this broker, then all others"));
+        Instant since = founded.time().truncatedTo(ChronoUnit.SECONDS);
         if (founded.access().isPresent()) {
             steps.add("repeat every change to users, passwords, roles, ACLs and blocks since "
-                    + founded.time().truncatedTo(ChronoUnit.SECONDS)
+                    + since
                     + "; the access_changed lines in the audit logs of all brokers list them");
         }
+        steps.add("set every retention again that you have lengthened since " + since + ", or records are deleted");
         steps.add("lograft metadata resume");
+        steps.add("lograft topic restore NAME, for each deleted topic that you had restored since then");
         steps.add("lograft metadata add-voter ID, for two others");
         // Also with a registry in the metadata, because moved replicas are not adopted before metadata version 7.
         steps.add("before you start producers, if a log directory has unclaimed/N/__schemas-0: lograft schema import"

@@ -37,7 +37,12 @@ class BackupCommandsTest {
                 .contains("get it back", "alice, bob", "blocked users: none", "ACLs: 3");
         assertThat(String.join("\n", BackupCommands.nextSteps(founded)))
                 .containsSubsequence(
-                        "3. repeat", "2026-01-02T03:04:05Z", "access_changed", "4. lograft metadata resume");
+                        "3. repeat",
+                        "2026-01-02T03:04:05Z",
+                        "access_changed",
+                        "4. set every retention",
+                        "5. lograft metadata resume",
+                        "6. lograft topic restore");
     }
 
     @Test
