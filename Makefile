@@ -18,7 +18,8 @@
 #   make conformance      the simple API in Python, Node.js, Go and C++, on three brokers of its own (ARGUMENTS="python go")
 #   make soak MINUTES=30  random faults every few seconds under load (SEED=… replays the draws, BROKERS=5, RATE=3000),
 #                         then as long under transactions, under a queue, and with all features on while a broker dies for good
-#                         (TESTS=SoakTest, TransactionSoakTest, QueueSoakTest or EverythingSoakTest: only one)
+#                         and, as root, from an upgrade to a restore with sick disks and delayed links
+#                         (TESTS=SoakTest, TransactionSoakTest, QueueSoakTest, EverythingSoakTest or ProductionSoakTest: only one)
 #   make formation        100 new clusters on a machine kept busy, each of which loses a broker at once (STARTS=100 BUSY=4)
 #   make fuzz FUZZ=60      coverage-guided fuzzing, so many seconds for each target (TARGETS="DumpFuzz …", KEEP=1 keeps inputs)
 #   make damage           every bit of every file of a log damaged, and 20,000 places of a larger one
@@ -102,7 +103,7 @@ conformance:
 	examples/conformance $(ARGUMENTS)
 
 soak:
-	$(MVN) package -pl it-tests -am -Dtest=$(or $(TESTS),SoakTest$(COMMA)TransactionSoakTest$(COMMA)QueueSoakTest$(COMMA)EverythingSoakTest) \
+	$(MVN) package -pl it-tests -am -Dtest=$(or $(TESTS),SoakTest$(COMMA)TransactionSoakTest$(COMMA)QueueSoakTest$(COMMA)EverythingSoakTest$(if $(filter 0,$(shell id -u)),$(COMMA)ProductionSoakTest)) \
 		-Dtest.forks=1 -Dtests.excluded=none $(QUIET_IF_NONE) \
 		-Dsoak.minutes=$(or $(MINUTES),30) -Dsoak.seed=$(SEED_OR_FRESH) $(if $(BROKERS),-Dsoak.brokers=$(BROKERS)) $(if $(RATE),-Dsoak.rate=$(RATE))
 

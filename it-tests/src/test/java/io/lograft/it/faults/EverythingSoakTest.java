@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.StoreException;
-import io.lograft.cli.security.SecurityDirectory;
 import io.lograft.client.Lograft;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.ReplicaFiles;
@@ -24,8 +23,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -49,24 +46,13 @@ class EverythingSoakTest {
 
     private static final Duration USUAL_TIME = Duration.ofMinutes(10);
     private static final Duration DEAD_AFTER = Duration.ofSeconds(20);
-    private static final String USER = "application";
 
     /** Segments and the journal are small, so that compaction, tiers and checkpoints are at work all the time. */
-    private static final String[] SETTINGS = {
-        "security.mode=required",
-        "balance.dead.after.ms=" + DEAD_AFTER.toMillis(),
-        "log.journal.bytes=4194304",
-        "log.segment.bytes=32768",
-        "log.local.retention.bytes=32768",
-        "log.retention.check.interval.ms=2000",
-        "log.cleaner.backoff.ms=2000",
-        "offsets.topic.num.partitions=2",
-        "offsets.topic.segment.bytes=65536",
-        "transaction.state.log.num.partitions=2",
-        "transaction.state.log.segment.bytes=65536",
-        "share.coordinator.state.topic.num.partitions=2",
-        "share.coordinator.state.topic.segment.bytes=65536"
-    };
+    private static final List<String> SETTINGS = List.of(
+            "balance.dead.after.ms=" + DEAD_AFTER.toMillis(),
+            "log.journal.bytes=4194304",
+            "log.segment.bytes=32768",
+            "log.local.retention.bytes=32768");
 
     @RegisterExtension
     final ClusterProcesses brokers = (Hosts.arePossible()
@@ -93,8 +79,12 @@ class EverythingSoakTest {
     void allFeaturesKeepTheirPromisesWhileABrokerDiesForGood() throws Exception {
         soak = FaultSoak.prepare(brokers, "everything-soak", USUAL_TIME);
         System.out.println("seed " + seed + ", the brokers' files are in " + directory);
-        SecureUser administrator = startServers();
-        SecureUser user = addUser(administrator);
+        EveryServer servers = EveryServer.prepare(brokers, source, bucket, directory);
+        brokers.ids().forEach(id -> servers.configure(id, SETTINGS));
+        volume = CloudVolume.attach(brokers, directory.resolve("volume"));
+        brokers.restart(brokers.ids());
+        SecureUser administrator = servers.administrator();
+        SecureUser user = servers.addApplication();
         try (Lograft admin = administrator.connect();
                 EveryLoad loads = new EveryLoad(user, admin);
                 DeadBroker dead = new DeadBroker(brokers, admin.admin(), BROKERS)) {
@@ -114,44 +104,6 @@ class EverythingSoakTest {
             soak.keepBrokerLogs();
             Files.writeString(soak.reports().resolve("source.log"), source.said(1));
         }
-    }
-
-    /** Returns the administrator. */
-    private SecureUser startServers() throws IOException {
-        // The hosts come first, because the certificates and the other servers need their addresses.
-        brokers.startSome(List.of(), directory);
-        if (brokers.isOnHosts()) {
-            bucket.listeningAt(brokers.hosts().address(Hosts.TESTS));
-            source.listeningAt(brokers.hosts().address(Hosts.TESTS));
-        }
-        bucket.start(directory);
-        source.start(directory.resolve("source"), "security.mode=open", "offsets.topic.num.partitions=1");
-
-        SecurityDirectory security = new SecurityDirectory(directory.resolve("security"));
-        SecureUser administrator = new SecureUser(brokers, security.root());
-        administrator.operator().runs("security init --brokers " + brokerHosts());
-        for (int id : brokers.ids()) {
-            brokers.configure(
-                    id,
-                    bucket.settings(Stream.concat(Stream.of(SETTINGS), Stream.of("security.dir=" + security.broker(id)))
-                            .toArray(String[]::new)));
-        }
-        volume = CloudVolume.attach(brokers, directory.resolve("volume"));
-        brokers.restart(brokers.ids());
-        return administrator;
-    }
-
-    private String brokerHosts() {
-        return brokers.ids().stream()
-                .map(id -> id + "@" + brokers.address(id).replaceFirst(":.*", ""))
-                .collect(Collectors.joining(","));
-    }
-
-    private static SecureUser addUser(SecureUser administrator) {
-        SecureUser user = administrator.addUser(USER);
-        Stream.of("all topic:*", "all group:*", "write transactional-id:*", "describe cluster")
-                .forEach(right -> administrator.operator().runs("security grant " + USER + " " + right));
-        return user;
     }
 
     private String start(Lograft admin, EveryLoad loads) throws IOException, GeneralSecurityException {

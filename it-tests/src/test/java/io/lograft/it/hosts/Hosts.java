@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,6 +38,7 @@ public final class Hosts implements AutoCloseable {
     private final FileChannel claim;
     private final Thread hook = new Thread(this::remove, "hosts-removal");
     private final List<DelayLine> delays = new ArrayList<>();
+    private final List<DelayLine> distances = new CopyOnWriteArrayList<>();
     private boolean isClosed;
 
     private Hosts(int network, int count, FileChannel claim) {
@@ -189,6 +191,11 @@ public final class Hosts implements AutoCloseable {
         delays.add(DelayLine.between(this, one, other, roundTrip));
     }
 
+    /** The same as {@link #delay}, but it is no fault, and stays when the hosts are healed. */
+    public void setDistance(int one, int other, Duration roundTrip) {
+        distances.add(DelayLine.between(this, one, other, roundTrip));
+    }
+
     /** Takes back every fault of a host's network, of whatever kind. */
     public void heal(int host) {
         delays.stream().filter(line -> line.touches(host)).forEach(DelayLine::remove);
@@ -250,6 +257,7 @@ public final class Hosts implements AutoCloseable {
 
     /** Ends what still runs on the hosts, and removes them. */
     private void remove() {
+        distances.forEach(DelayLine::remove);
         for (String line : Commands.run("ip", "netns", "list").lines().toList()) {
             String name = line.split(" ", 2)[0];
             if (name.startsWith(PREFIX + network + "-")) {

@@ -13,12 +13,12 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** Workers as processes of {@code bin/lograft}, and pyiceberg as the reader of their tables. */
-final class TableWorkers implements AfterEachCallback {
+public final class TableWorkers implements AfterEachCallback {
     private final List<Process> processes = new ArrayList<>();
     private final List<Path> outputs = new ArrayList<>();
 
     /** Starts a worker, which is killed after the test. */
-    Process start(String bootstrap, String options) throws IOException {
+    public Process start(String bootstrap, String options) throws IOException {
         outputs.add(Files.createTempFile("worker", ".out"));
         ProcessBuilder builder = new ProcessBuilder(command(bootstrap, options))
                 .redirectErrorStream(true)
@@ -53,7 +53,7 @@ final class TableWorkers implements AfterEachCallback {
     }
 
     /** What all workers have printed. */
-    String said() {
+    public String said() {
         StringBuilder text = new StringBuilder();
         try {
             for (Path output : outputs) {
