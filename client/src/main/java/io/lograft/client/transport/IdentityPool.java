@@ -3,16 +3,20 @@ package io.lograft.client.transport;
 import io.lograft.client.core.produce.ProducerIdentity;
 import io.lograft.model.Backoff;
 import io.lograft.model.Failure;
+import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.AllocateProducerIdRequest;
 import io.lograft.proto.v1.AllocateProducerIdResponse;
 import io.lograft.proto.v1.ProduceServiceGrpc;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
  * Producer ids from the cluster: all partitions share the newest one, and another is asked for when a partition cannot
- * use it any longer. Owned by: client loop.
+ * use it any longer. A partition gets each id once, because its sequences start at 0 with it. That also holds for the
+ * new lane of a topic that was deleted and restored. Owned by: client loop.
  */
 final class IdentityPool {
     private static final long ATTEMPTS_MS = 30_000;
@@ -22,6 +26,9 @@ final class IdentityPool {
     private final BiConsumer<PartitionLane, ProducerIdentity> granted;
     private final BiConsumer<PartitionLane, Failure> denied;
     private final List<PartitionLane> waiting = new ArrayList<>();
+    /** The partitions that have got the newest identity. */
+    private final Set<PartitionId> holders = new HashSet<>();
+
     private ProducerIdentity newest;
     private boolean isAsked;
     private boolean isClosed;
@@ -38,9 +45,10 @@ final class IdentityPool {
         this.granted = granted;
     }
 
-    /** Grants the lane an identity other than {@code used}, now or later. */
-    void ask(PartitionLane lane, ProducerIdentity used) {
-        if (newest != null && !newest.equals(used)) {
+    /** Grants the lane an identity that its partition has not had, now or later. */
+    void ask(PartitionLane lane) {
+        if (newest != null
+                && holders.add(new PartitionId(lane.topicId(), lane.partition().partition()))) {
             granted.accept(lane, newest);
             return;
         }
@@ -84,6 +92,7 @@ final class IdentityPool {
         newest = new ProducerIdentity(answer.getProducerId(), (short) answer.getProducerEpoch());
         List<PartitionLane> lanes = List.copyOf(waiting);
         waiting.clear();
-        lanes.forEach(lane -> granted.accept(lane, newest));
+        holders.clear();
+        lanes.forEach(this::ask);
     }
 }

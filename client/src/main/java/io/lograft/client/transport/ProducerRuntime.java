@@ -9,10 +9,12 @@ import io.lograft.client.core.produce.SenderEffect;
 import io.lograft.client.core.produce.SenderEvent;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
+import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.ProduceResult;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +69,9 @@ public final class ProducerRuntime {
     /** The identity of the present transaction; null for a producer without transactions. */
     private ProducerIdentity transaction;
 
+    /** Their sequences under that identity are lost with their lanes, so a restore does not open them to it again. */
+    private final Set<TopicId> deletedInTransaction = new HashSet<>();
+
     /** A caller waits until each of these lanes has this many records done. */
     private record Flush(Map<PartitionLane, Long> targets, CompletableFuture<Void> done) {}
 
@@ -109,12 +114,12 @@ public final class ProducerRuntime {
             return null;
         }
         if (present != null
-                && present.id().equals(known.id())
+                && present.serve(known.id())
                 && present.partitionCount() == known.partitions().size()) {
             return present;
         }
         Failure left = present != null
-                        && !present.id().equals(known.id())
+                        && !present.serve(known.id())
                         && settings.sender().isNamed()
                 ? endOf(present)
                 : null;
@@ -122,7 +127,7 @@ public final class ProducerRuntime {
     }
 
     /**
-     * A topic was recreated: answers why records of a producer with a name did not get into the old one, null if all
+     * A topic was recreated or restored: answers why records of a producer with a name did not get into the old one, null if all
      * did.
      */
     private Failure endOf(TopicLanes old) {
@@ -164,7 +169,7 @@ public final class ProducerRuntime {
     }
 
     private TopicLanes grow(ClusterView.Topic topic, TopicLanes old, Failure left) {
-        boolean isSame = old != null && old.id().equals(topic.id());
+        boolean isSame = old != null && old.serve(topic.id());
         List<PartitionLane> grown = new ArrayList<>(isSame ? old.all() : List.of());
         for (int i = grown.size(); i < topic.partitions().size(); i++) {
             PartitionLane lane = new PartitionLane(this, new TopicPartition(topic.name(), i), topic.id());
@@ -272,6 +277,7 @@ public final class ProducerRuntime {
         CompletableFuture<Void> begun = new CompletableFuture<>();
         loop.execute(() -> {
             transaction = identity;
+            deletedInTransaction.clear();
             stepAll(new SenderEvent.IdentityGranted(identity));
             begun.complete(null);
         });
@@ -418,9 +424,13 @@ public final class ProducerRuntime {
 
     private SenderEvent leaderNow(PartitionLane lane, ClusterView view) {
         ClusterView.Topic topic = view.topics().get(lane.partition().topic());
-        if (topic == null || !topic.id().equals(lane.topicId())) {
+        if (topic == null || !topic.id().equals(lane.topicId()) || deletedInTransaction.contains(lane.topicId())) {
             Failure gone = new Failure(
                     ErrorCode.UNKNOWN_TOPIC, "topic " + lane.partition().topic() + " was deleted");
+            topics.computeIfPresent(lane.partition().topic(), (name, present) -> present.afterDeletionAt(lane));
+            if (transaction != null) {
+                deletedInTransaction.add(lane.topicId());
+            }
             lane.close(gone);
             lanes.remove(lane);
             lingering.remove(lane);
@@ -452,10 +462,10 @@ public final class ProducerRuntime {
             done(lane, fail.batch());
             fail.batch().fail(fail.failure());
             return true;
-        } else if (effect instanceof SenderEffect.AskIdentity ask && transaction == null) {
+        } else if (effect instanceof SenderEffect.AskIdentity && transaction == null) {
             // A lane of a transaction gets its identity when it is registered.
 
-            loop.execute(() -> identities.ask(lane, ask.used()));
+            loop.execute(() -> identities.ask(lane));
         } else if (effect instanceof SenderEffect.WakeAt wakeAt) {
             loop.schedule(() -> onTimer(lane, wakeAt.timeMs()), Math.max(1, wakeAt.timeMs() - nowMs));
         } else if (effect instanceof SenderEffect.Stop stop) {

@@ -9,8 +9,8 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * The lanes of one topic, and which of them a record takes: that of its key's hash, or, for records without a key, one
- * partition until it has had a batch's worth or is idle, then another. Immutable but for the partition that keyless records stick
- * to, which threads may change at once without harm.
+ * partition until it has had a batch's worth or is idle, then another. Immutable but for the topic's deletion, and
+ * the partition that keyless records stick to, which threads may change at once without harm.
  */
 public final class TopicLanes {
     private static final long SEQUENCES_TOGETHER = 1_000;
@@ -19,6 +19,8 @@ public final class TopicLanes {
     private final List<PartitionLane> lanes;
     private final Failure stoppedBy;
     private volatile int sticky;
+    /** The topic was seen deleted, which has closed these lanes. A restore brings it back with the same id. */
+    private volatile boolean isGone;
 
     TopicLanes(TopicId id, List<PartitionLane> lanes, Failure stoppedBy) {
         this.id = id;
@@ -27,8 +29,18 @@ public final class TopicLanes {
         this.sticky = ThreadLocalRandom.current().nextInt(lanes.size());
     }
 
-    TopicId id() {
-        return id;
+    /** False if the topic needs new lanes, because it was deleted since. */
+    boolean serve(TopicId topic) {
+        return id.equals(topic) && !isGone;
+    }
+
+    /** Takes note if the lane is one of these. */
+    TopicLanes afterDeletionAt(PartitionLane lane) {
+        int partition = lane.partition().partition();
+        if (partition < lanes.size() && lanes.get(partition).equals(lane)) {
+            isGone = true;
+        }
+        return this;
     }
 
     List<PartitionLane> all() {

@@ -3,25 +3,32 @@ package io.lograft.it.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.Lograft;
+import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.TransactionalProducer;
 import io.lograft.it.fixtures.ClusterProcesses;
+import io.lograft.it.fixtures.Curl;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.Operator;
 import io.lograft.it.remote.S3Program;
 import io.lograft.it.remote.S3Server;
 import io.lograft.metadata.command.MetadataVersion;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Topics are deleted while their store is down, and lose none of the records that it has never had. */
+/** Topics are deleted and restored, also while their store is down, and lose no record. */
 @Tag("storage")
 class DeletedTopicTest {
     private static final String TIERED = " -p 1 -r 2 -c remote.storage.enable=true";
@@ -29,7 +36,7 @@ class DeletedTopicTest {
             IntStream.range(0, 500).mapToObj(Integer::toString).toList();
 
     @RegisterExtension
-    final ClusterProcesses brokers = new ClusterProcesses(3);
+    final ClusterProcesses brokers = new ClusterProcesses(3).withKafka().withRest();
 
     @RegisterExtension
     final S3Server store = new S3Server(S3Program.S3PROXY);
@@ -83,6 +90,78 @@ class DeletedTopicTest {
         awaitNoLogs("before");
         assertThat(operator.runs("topic restore before")).contains("all records are back");
         assertIsWhole("before");
+    }
+
+    @Test
+    void runningProducersContinueAfterEachKindOfRestore(@TempDir Path directory) throws Exception {
+        Path bucket = Files.createDirectory(directory.resolve("bucket"));
+        brokers.start(directory, "remote.storage.url=file://" + bucket);
+        operator.sees("cluster describe", "metadata version " + MetadataVersion.LATEST);
+        operator.runs("topic create first" + TIERED);
+        try (Lograft cluster = Lograft.connect(brokers.bootstrap());
+                RunningProducers producers = new RunningProducers(brokers, cluster)) {
+            producers.writeTo("first");
+
+            operator.runs("topic delete first");
+            awaitNoLogs("first");
+            operator.runs("topic restore first");
+            producers.writeTo("first");
+
+            operator.runs("topic delete first");
+            awaitNoLogs("first");
+            operator.runs("topic restore first --as second");
+            producers.writeTo("second");
+
+            // Without its store, the topic keeps its replicas.
+            Path away = Files.move(bucket, directory.resolve("away"));
+            producers.writeTo("second");
+            operator.runs("topic delete second");
+            operator.runs("topic restore second --as third");
+            Files.move(away, bucket);
+            producers.writeTo("third");
+
+            assertThat(operator.runs("consume third --from-beginning --until-end")
+                            .lines())
+                    .isEqualTo(producers.written);
+        }
+    }
+
+    /** One producer of each protocol. */
+    private static final class RunningProducers implements AutoCloseable {
+        private final List<String> written = new ArrayList<>();
+        private final Curl http;
+        private final Producer sdk;
+        private final KafkaProducer<String, String> kafka;
+
+        RunningProducers(ClusterProcesses brokers, Lograft cluster) {
+            http = Curl.at(brokers, 1);
+            sdk = cluster.producer();
+            // Kafka's client cannot have one topic id under two names, so it has to forget the former name first.
+            kafka = new KafkaProducer<>(
+                    Map.of("bootstrap.servers", brokers.kafkaBootstrap(), "metadata.max.age.ms", 500),
+                    new StringSerializer(),
+                    new StringSerializer());
+        }
+
+        void writeTo(String topic) throws Exception {
+            for (int round = 0; round < 2; round++) {
+                kafka.send(new org.apache.kafka.clients.producer.ProducerRecord<>(topic, next()))
+                        .get();
+                sdk.send(ProducerRecord.of(topic, next())).join();
+                http.post("/topics/" + topic + "/records", next()).assertIs(200);
+            }
+        }
+
+        private String next() {
+            written.add("record " + written.size());
+            return written.getLast();
+        }
+
+        @Override
+        public void close() {
+            sdk.close();
+            kafka.close();
+        }
     }
 
     private void deleteWithinATransaction() {

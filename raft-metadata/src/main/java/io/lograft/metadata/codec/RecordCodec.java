@@ -199,6 +199,7 @@ public final class RecordCodec {
                 .addAllAdditions(TopicCodec.additions(topic.growth()))
                 .setRestoredEpoch(topic.restoredEpoch())
                 .addAllOffsetGaps(TopicCodec.offsetGaps(topic.growth().offsetGaps()))
+                .addAllRenamedEpochs(topic.growth().renamedEpochs())
                 .setRestoredMs(topic.restoredMs())
                 .build();
     }

@@ -130,7 +130,8 @@ final class TopicCodec {
                 addedMs,
                 stored.getOffsetGapsList().stream()
                         .map(gaps -> new OffsetGaps(gaps.getBoundsList()))
-                        .toList());
+                        .toList(),
+                stored.getRenamedEpochsList());
     }
 
     static List<StoredRecord.Topic.Gaps> offsetGaps(List<OffsetGaps> ofPartitions) {

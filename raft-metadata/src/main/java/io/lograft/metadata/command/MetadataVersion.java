@@ -35,7 +35,8 @@ import java.util.Set;
  *       {@link MetadataCommand.OfHealing} with {@link HealingState}, {@link MoveReason} and pinned
  *       partitions, the settings of balancing, and what else refers to {@link #STORED_PROCEDURES}</td></tr>
  *   <tr><td>7</td><td>{@link MetadataCommand.JudgeBroker} with {@link HealthVerdict}, the settings for sick
- *       brokers, topic policies, {@link TopicGrowth#offsetGaps}, sealed topics with {@link MetadataCommand.ConfirmTail},
+ *       brokers, topic policies, {@link TopicGrowth#offsetGaps}, {@link TopicGrowth#renamedEpochs},
+ *       sealed topics with {@link MetadataCommand.ConfirmTail},
  *       and what else refers to {@link #BROKER_HEALTH}</td></tr>
  * </table>
  */

@@ -18,6 +18,7 @@ import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -69,12 +70,15 @@ public final class RestoreRules {
                             + " lograft topic restore " + name + " --as NEW");
         }
         Optional<TopicImage> sealed = image.hostedTopic(step.id());
+        boolean isRenamed = !wanted.equals(name) && image.metadataVersion() >= MetadataVersion.BROKER_HEALTH;
         if (sealed.isPresent()) {
-            return TopicChange.checkNewName(image, wanted).orElseGet(() -> TopicSeal.unseal(sealed.get(), wanted));
+            TopicImage topic = isRenamed ? renamed(sealed.get()) : sealed.get();
+            return TopicChange.checkNewName(image, wanted).orElseGet(() -> TopicSeal.unseal(topic, wanted));
         }
         DeletedTopicRecord shape =
                 deleted.hasAllTails() ? deleted : OffsetJumps.afterUploads(image, deleted, id -> 0, 1);
-        Decision created = create(image, shape, wanted, step.placementSeed(), step.timeMs());
+        Decision created =
+                create(image, isRenamed ? renamed(shape) : shape, wanted, step.placementSeed(), step.timeMs());
         return image.metadataVersion() < MetadataVersion.STORED_PROCEDURES
                 ? created
                 : new Decision(
@@ -83,6 +87,27 @@ public final class RestoreRules {
                                         record instanceof PartitionRecord partition ? unplaced(partition) : record)
                                 .toList(),
                         created.reply());
+    }
+
+    /** Clients number their batches by a topic's name, so leaders have to know from which epoch on it has its name. */
+    private static TopicImage renamed(TopicImage sealed) {
+        return sealed.withGrowth(sealed.growth()
+                .renamedIn(sealed.partitions().stream()
+                        .map(partition -> partition.leaderEpoch() + 1)
+                        .toList()));
+    }
+
+    private static DeletedTopicRecord renamed(DeletedTopicRecord deleted) {
+        TopicRecord topic = deleted.topic();
+        List<Integer> epochs = Collections.nCopies(deleted.partitionCount(), deleted.nextEpoch());
+        return new DeletedTopicRecord(
+                topic.with(topic.configs(), topic.growth().renamedIn(epochs)),
+                deleted.partitionCount(),
+                deleted.replicationFactor(),
+                deleted.deletedMs(),
+                deleted.isPurging(),
+                deleted.nextEpoch(),
+                deleted.uploadedTails());
     }
 
     /**

@@ -125,12 +125,12 @@ public final class PartitionLog {
 
     /** Checks a batch against the producer states, before it is appended as leader. */
     public SequenceCheck checkSequence(BatchHeader header) {
-        return checkSequence(header, SentSequences.NONE);
+        return checkSequence(header, SentSequences.NONE, 0);
     }
 
-    /** The same, with the sequences that the client sent beside the batch. */
-    public SequenceCheck checkSequence(BatchHeader header, SentSequences sent) {
-        return contents.producers().check(header, sent);
+    /** The same with the sequences sent beside the batch; see {@link ProducerStates#check(BatchHeader, SentSequences, long)}. */
+    public SequenceCheck checkSequence(BatchHeader header, SentSequences sent, long fromOffset) {
+        return contents.producers().check(header, sent, fromOffset);
     }
 
     /** Records the sequences sent beside the batch appended last, which the log itself does not hold. */

@@ -52,7 +52,8 @@ final class Configurations {
                 members,
                 topic.minimum(partition),
                 topic.flushMode(),
-                partition.lastUncleanEpoch());
+                partition.lastUncleanEpoch(),
+                topic.growth().renamedEpochOf(partition.partition()));
         SortedMap<String, String> settings = RuntimeSettings.effective(image, topic, self);
         Optional<TopicLink> link = image.mirrors().readOnlyLink(topic.id());
         if (topic.isSealed()

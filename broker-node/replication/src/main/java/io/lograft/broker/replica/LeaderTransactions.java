@@ -133,8 +133,7 @@ final class LeaderTransactions {
         // An admission comes only after all earlier markers, so an older transaction that is still open has lost its
         // own.
         boolean meetsOrphan = status.isOpen() && status.epoch() != header.producerEpoch();
-        if ((isAdmitted && !meetsOrphan)
-                || !(log.checkSequence(header, event.sequences()) instanceof SequenceCheck.New)) {
+        if ((isAdmitted && !meetsOrphan) || !(writes.checkSequence(event) instanceof SequenceCheck.New)) {
             return Optional.empty();
         }
         return Optional.of(

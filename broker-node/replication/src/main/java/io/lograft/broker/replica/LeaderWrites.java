@@ -3,9 +3,11 @@ package io.lograft.broker.replica;
 import io.lograft.broker.log.state.SequenceCheck;
 import io.lograft.broker.replica.PendingRequests.Pending;
 import io.lograft.model.Amount;
+import io.lograft.model.EpochStart;
 import io.lograft.model.ErrorCode;
 import io.lograft.record.BatchHeader;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Appends or refuses the batches that clients send to a leader, and answers them. Owned by: partition loop. */
 final class LeaderWrites {
@@ -69,12 +71,32 @@ final class LeaderWrites {
                     effects);
             return;
         }
-        switch (log.checkSequence(event.header(), event.sequences())) {
+        switch (checkSequence(event)) {
             case SequenceCheck.New fresh -> append(event, nowMs, effects);
             case SequenceCheck.Duplicate duplicate -> answerDuplicate(event, duplicate, effects);
             case SequenceCheck.Refused refused ->
                 refuse(event.requestId(), refused.error(), refused.message(), effects);
         }
+    }
+
+    /** Whether the batch is new, a retry, or out of order. */
+    SequenceCheck checkSequence(ReplicaEvent.Produced event) {
+        return log.checkSequence(event.header(), event.sequences(), renamedOffset());
+    }
+
+    /**
+     * Where the records begin that were written under the topic's present name. A client starts at sequence 0 for a name
+     * that is new to it, so what it wrote under the former one must not make its batches count as retries.
+     */
+    private long renamedOffset() {
+        if (configuration.renamedEpoch() == 0) {
+            return 0;
+        }
+        return Stream.concat(log.remote().epochs().stream(), log.epochs().stream())
+                .filter(start -> start.epoch() >= configuration.renamedEpoch())
+                .mapToLong(EpochStart::startOffset)
+                .min()
+                .orElse(log.logEndOffset());
     }
 
     private void append(ReplicaEvent.Produced event, long nowMs, List<ReplicaEffect> effects) {

@@ -19,6 +19,7 @@ import java.util.Optional;
  *     replication factor where that is less
  * @param flushMode what makes a record count as held
  * @param lastUncleanEpoch the newest leader epoch that began with an unclean choice of leader, -1 for none
+ * @param renamedEpoch the first leader epoch after the topic was restored under another name, 0 if it never was
  */
 public record PartitionConfiguration(
         BrokerId self,
@@ -29,7 +30,32 @@ public record PartitionConfiguration(
         List<Member> replicas,
         int minimum,
         FlushMode flushMode,
-        int lastUncleanEpoch) {
+        int lastUncleanEpoch,
+        int renamedEpoch) {
+
+    /** Of a topic that has always had its name. */
+    public PartitionConfiguration(
+            BrokerId self,
+            long selfBrokerEpoch,
+            Optional<BrokerId> leader,
+            int leaderEpoch,
+            int partitionEpoch,
+            List<Member> replicas,
+            int minimum,
+            FlushMode flushMode,
+            int lastUncleanEpoch) {
+        this(
+                self,
+                selfBrokerEpoch,
+                leader,
+                leaderEpoch,
+                partitionEpoch,
+                replicas,
+                minimum,
+                flushMode,
+                lastUncleanEpoch,
+                0);
+    }
 
     public PartitionConfiguration {
         replicas = List.copyOf(replicas);
@@ -84,7 +110,8 @@ public record PartitionConfiguration(
                 replicas,
                 minimum,
                 flushMode,
-                lastUncleanEpoch);
+                lastUncleanEpoch,
+                renamedEpoch);
     }
 
     /** The replica here is a member, and counted on in neither set. */

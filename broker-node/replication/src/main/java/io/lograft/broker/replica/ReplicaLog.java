@@ -85,6 +85,10 @@ public interface ReplicaLog {
         return List.of();
     }
 
-    /** Looks up the producer fields of a batch that is to be appended next; changes nothing. */
-    SequenceCheck checkSequence(BatchHeader header, SentSequences sent);
+    /**
+     * Looks up the producer fields of a batch that is to be appended next; changes nothing.
+     *
+     * @param fromOffset the earlier batches of a producer without a name do not count
+     */
+    SequenceCheck checkSequence(BatchHeader header, SentSequences sent, long fromOffset);
 }

@@ -228,8 +228,8 @@ final class TransactionalLeader {
         }
 
         @Override
-        public SequenceCheck checkSequence(BatchHeader header, SentSequences sent) {
-            return producers.check(header, sent);
+        public SequenceCheck checkSequence(BatchHeader header, SentSequences sent, long fromOffset) {
+            return producers.check(header, sent, fromOffset);
         }
     }
 }

@@ -142,10 +142,10 @@ public final class SimLog implements ReplicaLog {
     }
 
     @Override
-    public SequenceCheck checkSequence(BatchHeader header, SentSequences sent) {
+    public SequenceCheck checkSequence(BatchHeader header, SentSequences sent, long fromOffset) {
         ProducerStates producers = ProducerStates.of(List.of());
         batches.forEach(batch -> producers.appended(batch.header(), 0));
-        return header.hasProducer() ? producers.check(header, sent) : SequenceCheck.NEW;
+        return header.hasProducer() ? producers.check(header, sent, fromOffset) : SequenceCheck.NEW;
     }
 
     // ---- changes

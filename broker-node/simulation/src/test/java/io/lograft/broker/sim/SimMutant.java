@@ -113,12 +113,12 @@ final class SimMutant {
         }
 
         @Override
-        public SequenceCheck checkSequence(BatchHeader header, SentSequences sent) {
+        public SequenceCheck checkSequence(BatchHeader header, SentSequences sent, long fromOffset) {
             boolean isIgnored = mutation == Mutation.SEQUENCES_NOT_CHECKED
                     || (mutation == Mutation.DEAD_LETTER_SEQUENCES_NOT_CHECKED
                             && replica.partition().equals(SimQueues.DEAD_LETTERS))
                     || (mutation == Mutation.SEQUENCES_FORGOTTEN_AT_FAILOVER && producersSeen.add(header.producerId()));
-            return isIgnored ? SequenceCheck.NEW : log.checkSequence(header, seen(sent));
+            return isIgnored ? SequenceCheck.NEW : log.checkSequence(header, seen(sent), fromOffset);
         }
 
         private SentSequences seen(SentSequences sent) {

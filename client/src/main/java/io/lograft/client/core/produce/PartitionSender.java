@@ -45,7 +45,6 @@ public final class PartitionSender {
     private int leader = NO_LEADER;
     private int leaderEpoch = -1;
     private ProducerIdentity identity;
-    private ProducerIdentity usedIdentity;
     private boolean isIdentityAsked;
     private int nextSequence;
     private int failures;
@@ -248,7 +247,6 @@ public final class PartitionSender {
     }
 
     private void renewIdentity() {
-        usedIdentity = identity == null ? usedIdentity : identity;
         identity = null;
     }
 
@@ -430,7 +428,7 @@ public final class PartitionSender {
     private void askIdentity(List<SenderEffect> effects) {
         if (!isIdentityAsked) {
             isIdentityAsked = true;
-            effects.add(new SenderEffect.AskIdentity(usedIdentity));
+            effects.add(new SenderEffect.AskIdentity());
         }
     }
 

@@ -17,8 +17,8 @@ public sealed interface SenderEffect {
     /** Refuse records added from now on, and wake the sender, which fails those added before. */
     record Stop(Failure failure) implements SenderEffect {}
 
-    /** Answer with {@link SenderEvent.IdentityGranted}: another identity than {@code used}, which may be null. */
-    record AskIdentity(ProducerIdentity used) implements SenderEffect {}
+    /** The sender needs an identity that its partition has not had. */
+    record AskIdentity() implements SenderEffect {}
 
     /** Send {@link SenderEvent.Wake} at this time. */
     record WakeAt(long timeMs) implements SenderEffect {}

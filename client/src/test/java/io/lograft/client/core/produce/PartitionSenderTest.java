@@ -227,7 +227,7 @@ class PartitionSenderTest {
     @Test
     void withoutLeaderOrIdentityNothingIsSent() {
         assertThat(sent(add("a"))).isEmpty();
-        assertThat(on(new SenderEvent.LeaderIs(1, 0))).contains(new SenderEffect.AskIdentity(null));
+        assertThat(on(new SenderEvent.LeaderIs(1, 0))).contains(new SenderEffect.AskIdentity());
         assertThat(sent(on(new SenderEvent.IdentityGranted(FIRST)))).hasSize(1);
     }
 
@@ -283,7 +283,7 @@ class PartitionSenderTest {
         List<SenderEffect> effects = refuse(inFlight.get(0), ErrorCode.RECORD_TOO_LARGE);
 
         assertThat(outcomes).containsExactly("record-0 RECORD_TOO_LARGE");
-        assertThat(effects).contains(new SenderEffect.AskIdentity(FIRST));
+        assertThat(effects).contains(new SenderEffect.AskIdentity());
         List<ProducerBatch> again = sent(on(new SenderEvent.IdentityGranted(SECOND)));
         assertThat(again).containsExactly(inFlight.get(1), inFlight.get(2));
         assertThat(again).extracting(PartitionSenderTest::sequence).containsExactly(0, 1);
@@ -384,7 +384,7 @@ class PartitionSenderTest {
         List<SenderEffect> effects = refuse(first, ErrorCode.UNKNOWN_PRODUCER);
 
         assertThat(outcomes).isEmpty();
-        assertThat(effects).contains(new SenderEffect.AskIdentity(FIRST));
+        assertThat(effects).contains(new SenderEffect.AskIdentity());
         assertThat(sent(on(new SenderEvent.IdentityGranted(SECOND)))).containsExactly(first);
     }
 

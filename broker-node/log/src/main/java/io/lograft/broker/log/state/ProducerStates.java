@@ -134,6 +134,11 @@ public final class ProducerStates {
 
     /** Whether the batch may be appended, is in the log, or must be refused. */
     public SequenceCheck check(BatchHeader batch, SentSequences sent) {
+        return check(batch, sent, 0);
+    }
+
+    /** The same, but the batches below this offset do not count, unless their producer has a name. */
+    public SequenceCheck check(BatchHeader batch, SentSequences sent, long fromOffset) {
         if (!batch.hasProducer() || batch.isControl()) {
             return SequenceCheck.NEW;
         }
@@ -161,7 +166,8 @@ public final class ProducerStates {
                     ? SequenceCheck.NEW
                     : refused(ErrorCode.OUT_OF_ORDER_SEQUENCE, batch, "a new epoch starts at sequence 0");
         }
-        return known.batches.isEmpty() ? checkFirst(batch, sent) : checkSameEpoch(known.batches, batch);
+        boolean hasBatch = !known.batches.isEmpty() && known.lastOffset() >= fromOffset;
+        return hasBatch ? checkSameEpoch(known.batches, batch, fromOffset) : checkFirst(batch, sent);
     }
 
     /** No batch of the producer is known, at most a marker. */
@@ -181,9 +187,11 @@ public final class ProducerStates {
                         "it is unknown here; send again from the oldest unacknowledged batch");
     }
 
-    private static SequenceCheck checkSameEpoch(Deque<Entry> known, BatchHeader batch) {
+    private static SequenceCheck checkSameEpoch(Deque<Entry> known, BatchHeader batch, long fromOffset) {
         for (Entry entry : known) {
-            if (entry.firstSequence() == batch.baseSequence() && entry.lastSequence() == batch.lastSequence()) {
+            if (entry.lastOffset() >= fromOffset
+                    && entry.firstSequence() == batch.baseSequence()
+                    && entry.lastSequence() == batch.lastSequence()) {
                 return new SequenceCheck.Duplicate(entry.firstOffset(), entry.lastOffset());
             }
         }

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.model.ErrorCode;
 import io.lograft.record.BatchHeader;
+import io.lograft.record.SentSequences;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 
 final class ProducerStatesTest {
@@ -46,6 +48,23 @@ final class ProducerStatesTest {
         assertRefused(check(0, 7, 1), ErrorCode.UNKNOWN_PRODUCER);
         append(0, 0, 3, 10);
         append(0, 3, 1, 20);
+    }
+
+    @Test
+    void underAnotherNameOfItsTopicAProducerStartsAtZeroAgain() {
+        for (int sequence = 0; sequence < 3; sequence++) {
+            append(0, sequence, 1, sequence);
+        }
+        IntFunction<SequenceCheck> renamed = sequence -> states.check(batch(0, sequence, 1, 0), SentSequences.NONE, 3);
+
+        assertRefused(renamed.apply(1), ErrorCode.UNKNOWN_PRODUCER);
+        assertRefused(renamed.apply(3), ErrorCode.UNKNOWN_PRODUCER);
+        assertThat(renamed.apply(0)).isEqualTo(SequenceCheck.NEW);
+        states.appended(batch(0, 0, 1, 3), 1000);
+
+        assertThat(renamed.apply(0)).isEqualTo(new SequenceCheck.Duplicate(3, 3));
+        assertThat(renamed.apply(1)).isEqualTo(SequenceCheck.NEW);
+        assertRefused(renamed.apply(2), ErrorCode.OUT_OF_ORDER_SEQUENCE);
     }
 
     @Test

@@ -85,10 +85,10 @@ public record PartitionLogPort(PartitionLog log) implements ReplicaLog {
     }
 
     @Override
-    public SequenceCheck checkSequence(BatchHeader header, SentSequences sent) {
+    public SequenceCheck checkSequence(BatchHeader header, SentSequences sent, long fromOffset) {
         if (!header.hasProducer()) {
             return SequenceCheck.NEW;
         }
-        return log.checkSequence(header, sent);
+        return log.checkSequence(header, sent, fromOffset);
     }
 }
