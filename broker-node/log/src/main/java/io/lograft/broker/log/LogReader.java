@@ -147,11 +147,11 @@ final class LogReader {
         bytes.flip().limit(BatchGathering.endOfBatches(bytes, 0, count, end, true));
         List<BatchHeader> headers = new ArrayList<>();
         String damage = BatchFrames.readAll(bytes, first.baseOffset(), first.leaderEpoch(), headers);
-        if (damage != null) {
-            long next =
-                    headers.isEmpty() ? first.baseOffset() : headers.getLast().nextOffset();
-            throw new CorruptLogException(file.path(), position + BatchFrames.sizeBytes(headers), next, damage);
+        if (damage != null && headers.isEmpty()) {
+            throw new CorruptLogException(file.path(), position, first.baseOffset(), damage);
         }
+        // The batches before any damage are served, and the reader's next read reports it.
+        bytes.limit(BatchFrames.sizeBytes(headers));
         requireEpochs(view, headers, file.path(), position);
         return new BatchRun(first.baseOffset(), headers.getLast().nextOffset(), bytes);
     }

@@ -118,7 +118,8 @@ final class CachedReadTest {
         store.flipBit(SEGMENT, sound.length - 2, 0);
 
         for (int reader = 0; reader < 2; reader++) {
-            assertThatThrownBy(() -> read(log, 0, ALL)).isInstanceOf(CorruptLogException.class);
+            assertThat(read(log, 0, ALL)).as("the intact batch").isEqualTo(uncached(log, 0, 1));
+            assertThatThrownBy(() -> read(log, 1, ALL)).isInstanceOf(CorruptLogException.class);
         }
         assertThat(cache.lentBytes()).isZero();
         repair(log, sound);
