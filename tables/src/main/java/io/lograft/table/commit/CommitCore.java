@@ -84,33 +84,36 @@ public final class CommitCore {
     private boolean adopt() {
         Optional<Adoption> way = adoption.flatMap(asked -> asked == Adoption.AUTO ? evidentWay() : Optional.of(asked));
         if (way.equals(Optional.of(Adoption.OFFSETS))) {
-            // The epochs of another topic say nothing about this one.
-            stored.marks()
-                    .forEach((partition, mark) ->
-                            marks.put(partition, isSameTopic() ? mark : ReadMark.at(mark.offset())));
+            stored.marksIn(origin).ifPresentOrElse(marks::putAll, this::takeOffsetsOfCopy);
         }
         way.ifPresent(chosen -> notes.add("adopted " + origin + " after " + stored.origin()
                 + (chosen == Adoption.OFFSETS ? ", at the same offsets" : ", from its start")));
         return way.isPresent();
     }
 
-    /** Empty for another topic in another cluster, which has the same offsets only if it is a mirror's copy. */
-    private Optional<Adoption> evidentWay() {
-        if (isSameTopic()) {
-            return Optional.of(Adoption.OFFSETS);
-        }
-        return Optional.of(Adoption.START)
-                .filter(start -> origin.clusterId().equals(stored.origin().clusterId()));
+    /** The epochs of another topic say nothing about this one. */
+    private void takeOffsetsOfCopy() {
+        stored.marks().forEach((partition, mark) -> marks.put(partition, ReadMark.at(mark.offset())));
     }
 
-    private boolean isSameTopic() {
-        return origin.topicId().equals(stored.origin().topicId());
+    /** Empty for another topic in another cluster, which has the same offsets only if it is a mirror's copy. */
+    private Optional<Adoption> evidentWay() {
+        if (stored.marksIn(origin).isPresent()) {
+            return Optional.of(Adoption.OFFSETS);
+        }
+        return Optional.of(Adoption.START).filter(start -> isSameCluster());
+    }
+
+    private boolean isSameCluster() {
+        return origin.clusterId().equals(stored.origin().clusterId());
     }
 
     private String adviceOnAdoption() {
         return evidentWay()
                 .map(way -> way == Adoption.OFFSETS
-                        ? "if this cluster replaces the other, continue with --adopt"
+                        ? (isSameCluster()
+                                ? "--adopt continues where the table has left this topic"
+                                : "if this cluster replaces the other, continue with --adopt")
                         : "--adopt adds the new topic's records to the table")
                 .orElse("continue with --adopt offsets for a mirror's copy, or else with --adopt start");
     }
@@ -169,7 +172,7 @@ public final class CommitCore {
      * @param originNow asked for after the last record was read; empty if the topic has been deleted
      */
     public Optional<TableCommit> end(Optional<TopicOrigin> originNow) {
-        TablePosition next = new TablePosition(origin, marks, stored.errorRows());
+        TablePosition next = stored.movedTo(origin, marks);
         boolean mayBeForeign = !originNow.orElse(origin).equals(origin);
         return next.equals(stored) || mayBeForeign
                 ? Optional.empty()

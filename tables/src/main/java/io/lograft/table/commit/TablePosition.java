@@ -3,8 +3,11 @@ package io.lograft.table.commit;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -14,12 +17,40 @@ import java.util.TreeMap;
  *
  * @param marks empty until the first commit
  * @param errorRows how many of the rows have an error
+ * @param former the last marks in the topics that the table was written from before, by topic id, the oldest first. A
+ *     restore may bring such a topic back. They are stored as {@code "former":{"…":{"0":[150,3]}}}
  */
-public record TablePosition(TopicOrigin origin, Map<Integer, ReadMark> marks, long errorRows) {
+public record TablePosition(
+        TopicOrigin origin, Map<Integer, ReadMark> marks, long errorRows, Map<String, Map<Integer, ReadMark>> former) {
     private static final int VERSION = 1;
+    private static final int FORMER_MAX = 20;
 
     public TablePosition {
         marks = Map.copyOf(marks);
+        former = Collections.unmodifiableMap(new LinkedHashMap<>(former));
+    }
+
+    /** Of a table that has had only one topic. */
+    public TablePosition(TopicOrigin origin, Map<Integer, ReadMark> marks, long errorRows) {
+        this(origin, marks, errorRows, Map.of());
+    }
+
+    /** The position after a round, which may have adopted another topic. */
+    TablePosition movedTo(TopicOrigin next, Map<Integer, ReadMark> nextMarks) {
+        LinkedHashMap<String, Map<Integer, ReadMark>> left = new LinkedHashMap<>(former);
+        left.put(origin.topicId(), marks);
+        left.remove(next.topicId());
+        if (left.size() > FORMER_MAX) {
+            left.pollFirstEntry();
+        }
+        return new TablePosition(next, nextMarks, errorRows, left);
+    }
+
+    /** How far the table has the records of a topic. Empty if it was never written from that one. */
+    Optional<Map<Integer, ReadMark>> marksIn(TopicOrigin topic) {
+        return topic.topicId().equals(origin.topicId())
+                ? Optional.of(marks)
+                : Optional.ofNullable(former.get(topic.topicId()));
     }
 
     public static TablePosition ofNewTable(TopicOrigin origin) {
@@ -27,10 +58,25 @@ public record TablePosition(TopicOrigin origin, Map<Integer, ReadMark> marks, lo
     }
 
     public TablePosition plusErrorRows(long count) {
-        return new TablePosition(origin, marks, errorRows + count);
+        return new TablePosition(origin, marks, errorRows + count, former);
     }
 
     public String encoded() {
+        JsonObject json = new JsonObject();
+        json.addProperty("version", VERSION);
+        json.addProperty("cluster", origin.clusterId());
+        json.addProperty("topic", origin.topicId());
+        json.addProperty("errorRows", errorRows);
+        json.add("offsets", encoded(marks));
+        if (!former.isEmpty()) {
+            JsonObject topics = new JsonObject();
+            former.forEach((id, last) -> topics.add(id, encoded(last)));
+            json.add("former", topics);
+        }
+        return json.toString();
+    }
+
+    private static JsonObject encoded(Map<Integer, ReadMark> marks) {
         JsonObject offsets = new JsonObject();
         new TreeMap<>(marks).forEach((partition, mark) -> {
             JsonArray pair = new JsonArray();
@@ -38,13 +84,7 @@ public record TablePosition(TopicOrigin origin, Map<Integer, ReadMark> marks, lo
             pair.add(mark.epoch());
             offsets.add(partition.toString(), pair);
         });
-        JsonObject json = new JsonObject();
-        json.addProperty("version", VERSION);
-        json.addProperty("cluster", origin.clusterId());
-        json.addProperty("topic", origin.topicId());
-        json.addProperty("errorRows", errorRows);
-        json.add("offsets", offsets);
-        return json.toString();
+        return offsets;
     }
 
     /** Throws an unchecked exception for any other text, and for the position of a later version. */
@@ -53,17 +93,28 @@ public record TablePosition(TopicOrigin origin, Map<Integer, ReadMark> marks, lo
         if (json.get("version").getAsInt() != VERSION) {
             throw new IllegalArgumentException("a later version of Lograft has written it");
         }
+        Map<String, Map<Integer, ReadMark>> former = new LinkedHashMap<>();
+        if (json.has("former")) {
+            json.getAsJsonObject("former")
+                    .asMap()
+                    .forEach((id, last) -> former.put(id, decodeMarks(last.getAsJsonObject())));
+        }
+        return new TablePosition(
+                new TopicOrigin(
+                        json.get("cluster").getAsString(), json.get("topic").getAsString()),
+                decodeMarks(json.getAsJsonObject("offsets")),
+                json.get("errorRows").getAsLong(),
+                former);
+    }
+
+    private static Map<Integer, ReadMark> decodeMarks(JsonObject offsets) {
         Map<Integer, ReadMark> marks = new HashMap<>();
-        json.getAsJsonObject("offsets").asMap().forEach((partition, value) -> {
+        offsets.asMap().forEach((partition, value) -> {
             JsonArray pair = value.getAsJsonArray();
             marks.put(
                     Integer.valueOf(partition),
                     new ReadMark(pair.get(0).getAsLong(), pair.get(1).getAsInt()));
         });
-        return new TablePosition(
-                new TopicOrigin(
-                        json.get("cluster").getAsString(), json.get("topic").getAsString()),
-                marks,
-                json.get("errorRows").getAsLong());
+        return marks;
     }
 }

@@ -109,6 +109,21 @@ class CommitCoreTest {
     }
 
     @Test
+    void aTopicThatIsRestoredAfterAnotherWasAdoptedContinuesAtItsOwnOffsets() {
+        TopicFacts recreated = topic(new TopicOrigin("c", "recreated"), from(0));
+        CommitCore adopting = new CommitCore(Optional.of(Adoption.AUTO), false);
+        adopting.begin(STORED, recreated);
+        adopting.reached(Map.of(0, new ReadMark(2, 0)));
+        TablePosition adopted =
+                adopting.end(Optional.of(recreated.origin())).orElseThrow().to();
+
+        CommitCore again = new CommitCore(Optional.of(Adoption.AUTO), false);
+
+        assertThat(again.begin(TablePosition.decode(adopted.encoded()), topic(ORIGIN, from(0))))
+                .isEqualTo(at(MARK));
+    }
+
+    @Test
     void theOffsetsOfAnotherTopicInAnotherClusterAreNotGuessed() {
         CommitCore adopting = new CommitCore(Optional.of(Adoption.AUTO), false);
 
