@@ -95,7 +95,7 @@ class DeletedTopicTest {
     @Test
     void runningProducersContinueAfterEachKindOfRestore(@TempDir Path directory) throws Exception {
         Path bucket = Files.createDirectory(directory.resolve("bucket"));
-        brokers.start(directory, "remote.storage.url=file://" + bucket);
+        brokers.start(directory, "remote.storage.url=file://" + bucket, "auto.create.topics.enable=false");
         operator.sees("cluster describe", "metadata version " + MetadataVersion.LATEST);
         operator.runs("topic create first" + TIERED);
         try (Lograft cluster = Lograft.connect(brokers.bootstrap());

@@ -97,7 +97,8 @@ public final class MirrorRules {
             return refusal(
                     ErrorCode.MIRROR_ALREADY_EXISTS,
                     "mirror " + name + " exists, with the source "
-                            + present.get().source().address());
+                            + present.get().source().address()
+                            + "; choose another name, or if it has ended, run: lograft mirror delete " + name);
         }
         if (present.isEmpty() && image.mirrors().all().size() >= MIRRORS_MAX) {
             return refusal(ErrorCode.POLICY_VIOLATION, "a cluster has at most " + MIRRORS_MAX + " mirrors");

@@ -17,9 +17,11 @@ public record SchemaFaults(List<RecordFault> named, int count, boolean mayBeOutd
     /** The refusal of the batch. Only if there are faults. */
     public BatchFault fault() {
         RecordFault first = named.getFirst();
+        // A client may have halved its batch down to the one record, so a 0 would name the wrong one.
+        String which = first.index() == 0 && count == 1 ? "a record" : "record " + first.index() + " of the batch";
         return new BatchFault(
                 ErrorCode.INVALID_REQUEST,
-                "record " + first.index() + " of the batch fails schema validation"
-                        + (count > 1 ? ", as do " + (count - 1) + " more" : "") + ": " + first.message());
+                which + " fails schema validation" + (count > 1 ? ", as do " + (count - 1) + " more" : "") + ": "
+                        + first.message());
     }
 }
