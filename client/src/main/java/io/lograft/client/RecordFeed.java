@@ -165,6 +165,12 @@ final class RecordFeed {
                 failure != null && failure.code() == ErrorCode.UNKNOWN_TOPIC && group != null && group.isSubscribed();
         if (isStale || isTakenBack) {
             finishChunk();
+        } else if (FetchedChunk.RESTORED.equals(failure)) {
+            // The group may never have noticed the deletion. A consumer without one has got its error.
+            if (partition.failure() == null) {
+                partition.restart();
+            }
+            finishChunk();
         } else if (FetchedChunk.NO_MEMORY.equals(failure) || FetchedChunk.NO_MEMORY.equals(current.failure())) {
             // Waiting with the chunk in memory could keep the memory from ever being enough.
             partition.interrupt();

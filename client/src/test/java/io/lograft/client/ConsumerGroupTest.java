@@ -80,6 +80,23 @@ class ConsumerGroupTest {
     }
 
     @Test
+    void aMemberContinuesIfItsTopicIsRestoredBeforeTheGroupNoticesTheDeletion() {
+        fake.createTopic("orders", 1);
+        produce("orders", 1, 10);
+        Consumer consumer = cluster.consumer("billing").subscribe("orders");
+        assertThat(readAll(consumer, 10)).hasSize(10);
+
+        fake.deleteAndRestoreTopic("orders");
+        // The same stream of metadata brings this topic after both changes.
+        fake.createTopic("later", 1);
+        produce("later", 1, 1);
+        produce("orders", 1, 5);
+
+        assertThat(readAll(consumer, 5)).hasSize(5);
+        assertThat(consumer.position(FIRST)).isEqualTo(15);
+    }
+
+    @Test
     void twoMembersShareThePartitionsAndOneThatStaysIsNeverTakenAway() {
         fake.createTopic("orders", 4);
         Diary diary = new Diary();

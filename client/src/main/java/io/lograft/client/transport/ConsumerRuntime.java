@@ -89,6 +89,9 @@ public final class ConsumerRuntime {
         /** Its topic was deleted. */
         private boolean isGone;
 
+        /** The topic has come back since, and the application was told. Its next request gets a new lane. */
+        private boolean isRestored;
+
         private boolean isRemoved;
 
         private long generation;
@@ -332,6 +335,10 @@ public final class ConsumerRuntime {
                         new Failure(ErrorCode.UNKNOWN_TOPIC, "topic '" + lane.partition.topic() + "' was deleted"));
             }
             return;
+        }
+        if (lane.isGone && !lane.isRestored) {
+            lane.isRestored = true;
+            report(lane, FetchedChunk.RESTORED);
         }
         lane.topicId = topic.id();
         byId.put(new PartitionId(topic.id(), lane.partition.partition()), lane);

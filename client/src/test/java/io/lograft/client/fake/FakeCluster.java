@@ -150,6 +150,15 @@ public final class FakeCluster implements AutoCloseable {
         changed();
     }
 
+    /** Clients see both changes, but a group's coordinator sees only the outcome. */
+    public synchronized void deleteAndRestoreTopic(String name) {
+        FakeTopic topic = topics.remove(name);
+        index++;
+        brokers.forEach(FakeBroker::pushMetadata);
+        topics.put(name, topic);
+        changed();
+    }
+
     public synchronized int leader(TopicPartition partition) {
         return topics.get(partition.topic()).partitions.get(partition.partition()).leader;
     }
