@@ -38,7 +38,10 @@ public record TablePosition(
     /** The position after a round, which may have adopted another topic. */
     TablePosition movedTo(TopicOrigin next, Map<Integer, ReadMark> nextMarks) {
         LinkedHashMap<String, Map<Integer, ReadMark>> left = new LinkedHashMap<>(former);
-        left.put(origin.topicId(), marks);
+        // A mirror's copy in another cluster continues the offsets, and may hand later ones back to the former topic.
+        if (next.clusterId().equals(origin.clusterId())) {
+            left.put(origin.topicId(), marks);
+        }
         left.remove(next.topicId());
         if (left.size() > FORMER_MAX) {
             left.pollFirstEntry();

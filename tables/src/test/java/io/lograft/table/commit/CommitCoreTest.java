@@ -124,6 +124,20 @@ class CommitCoreTest {
     }
 
     @Test
+    void theWayBackFromAMirrorsCopyContinuesAtTheCopysOffsets() {
+        TopicFacts copy = topic(new TopicOrigin("standby", "copy"), from(0));
+        CommitCore away = new CommitCore(Optional.of(Adoption.OFFSETS), false);
+        away.begin(STORED, copy);
+        away.reached(Map.of(0, new ReadMark(400, 1)));
+        TablePosition atCopy =
+                away.end(Optional.of(copy.origin())).orElseThrow().to();
+
+        CommitCore back = new CommitCore(Optional.of(Adoption.OFFSETS), false);
+
+        assertThat(back.begin(atCopy, topic(ORIGIN, from(0)))).isEqualTo(at(ReadMark.at(400)));
+    }
+
+    @Test
     void theOffsetsOfAnotherTopicInAnotherClusterAreNotGuessed() {
         CommitCore adopting = new CommitCore(Optional.of(Adoption.AUTO), false);
 
