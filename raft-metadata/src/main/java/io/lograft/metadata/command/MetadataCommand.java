@@ -381,8 +381,9 @@ public sealed interface MetadataCommand {
             };
             if (step instanceof RestoreStep.AdoptReplicas
                     || topics.stream()
-                            .anyMatch(shape ->
-                                    !shape.topic().growth().offsetGaps().isEmpty())) {
+                            .map(shape -> shape.topic().growth())
+                            .anyMatch(growth -> !growth.offsetGaps().isEmpty()
+                                    || !growth.renamedEpochs().isEmpty())) {
                 return MetadataVersion.BROKER_HEALTH;
             }
             boolean hasNameOrTime = step instanceof RestoreStep.Undelete undelete

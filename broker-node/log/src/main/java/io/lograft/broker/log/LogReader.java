@@ -141,7 +141,7 @@ final class LogReader {
         BatchHeader first = from.header();
         long position = from.position();
         int count = file.read(bytes, position);
-        if (bytes.hasRemaining()) {
+        if (count < first.sizeBytes()) {
             throw new CorruptLogException(file.path(), position + count, first.baseOffset(), "the file is too short");
         }
         bytes.flip().limit(BatchGathering.endOfBatches(bytes, 0, count, end, true));

@@ -112,7 +112,7 @@ final class BatchSchemasTest {
 
         assertThat(check(topic, records)).isEqualTo(SchemaFaults.NONE);
         api.ask("DELETE /subjects/orders-value");
-        assertThat(check(topic, records).fault().message()).contains("record 0", "or a deleted one");
+        assertThat(check(topic, records).fault().message()).contains("a record fails", "or a deleted one");
     }
 
     @Test
