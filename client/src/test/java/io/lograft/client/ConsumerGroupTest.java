@@ -23,6 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Consumers of a group, over real connections to brokers in this process. */
 @Timeout(60)
@@ -79,21 +81,24 @@ class ConsumerGroupTest {
         assertThat(consumer.lag(FIRST)).hasValue(0);
     }
 
-    @Test
-    void aMemberContinuesIfItsTopicIsRestoredBeforeTheGroupNoticesTheDeletion() {
+    @ParameterizedTest
+    @ValueSource(strings = {"orders", "orders-before"})
+    void aMemberContinuesIfItsTopicIsRestoredBeforeTheGroupNoticesTheDeletion(String name) {
         fake.createTopic("orders", 1);
         produce("orders", 1, 10);
-        Consumer consumer = cluster.consumer("billing").subscribe("orders");
+        Consumer consumer = cluster.consumer("billing").subscribe(Pattern.compile("orders.*"));
         assertThat(readAll(consumer, 10)).hasSize(10);
+        consumer.commit();
 
-        fake.deleteAndRestoreTopic("orders");
+        fake.deleteAndRestoreTopic("orders", name);
         // The same stream of metadata brings this topic after both changes.
         fake.createTopic("later", 1);
         produce("later", 1, 1);
-        produce("orders", 1, 5);
+        produce(name, 1, 5);
 
         assertThat(readAll(consumer, 5)).hasSize(5);
-        assertThat(consumer.position(FIRST)).isEqualTo(15);
+        assertThat(consumer.assignment()).containsExactly(new TopicPartition(name, 0));
+        assertThat(consumer.position(new TopicPartition(name, 0))).isEqualTo(15);
     }
 
     @Test

@@ -151,11 +151,11 @@ public final class FakeCluster implements AutoCloseable {
     }
 
     /** Clients see both changes, but a group's coordinator sees only the outcome. */
-    public synchronized void deleteAndRestoreTopic(String name) {
+    public synchronized void deleteAndRestoreTopic(String name, String newName) {
         FakeTopic topic = topics.remove(name);
         index++;
         brokers.forEach(FakeBroker::pushMetadata);
-        topics.put(name, topic);
+        topics.put(newName, topic);
         changed();
     }
 

@@ -39,6 +39,9 @@ public final class MemberCore {
     /** The callers that wait for the offsets of the group. */
     private final Map<Long, BiConsumer<GroupOffsets, Failure>> asking = new HashMap<>();
 
+    /** Null until the first. */
+    private TopicSelection subscription;
+
     private long lastAsked;
     private long lastLookup;
     private int fetchFailures;
@@ -57,6 +60,7 @@ public final class MemberCore {
 
     /** Joins the group, or reads something else from now on. */
     public void subscribe(TopicSelection subscription) {
+        this.subscription = subscription;
         startPositions.subscribed(subscription, port.view());
         step(new MemberEvent.Subscribed(subscription));
     }
@@ -82,8 +86,19 @@ public final class MemberCore {
         startPositions.see(view);
         if (settings.isClassic()) {
             step(new MemberEvent.ViewChanged(view));
+        } else if (subscription != null) {
+            followRenames(view);
         }
         deliver(view);
+    }
+
+    private void followRenames(ClusterView view) {
+        Set<PartitionId> renamed = pendingAssignments.renameBy(view, subscription);
+        if (!renamed.isEmpty()) {
+            port.addStep(new GroupStep.Lost(renamed));
+            commits.withdraw(renamed);
+            fetchStarts();
+        }
     }
 
     /** The application polls again, after the member left because it did not. */

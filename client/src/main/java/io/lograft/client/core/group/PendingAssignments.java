@@ -41,6 +41,8 @@ public final class PendingAssignments {
 
     private final Map<PartitionId, Arrival> arriving = new HashMap<>();
     private final Set<PartitionId> lost = new HashSet<>();
+    /** The topic's name under which the application reads each partition. */
+    private final Map<PartitionId, String> delivered = new HashMap<>();
     /** The partitions of the running offset fetch; null while there is none. */
     private Set<PartitionId> asked;
     /** Counts revocations: offsets fetched before one may be out of date if the partition is assigned again. */
@@ -58,6 +60,7 @@ public final class PendingAssignments {
         Set<PartitionId> unseen = new HashSet<>(partitions);
         unseen.retainAll(arriving.keySet());
         arriving.keySet().removeAll(unseen);
+        delivered.keySet().removeAll(partitions);
         if (!unseen.isEmpty()) {
             takenBack++;
         }
@@ -71,7 +74,31 @@ public final class PendingAssignments {
         arriving.clear();
         takenBack++;
         lost.addAll(known);
+        delivered.keySet().removeAll(partitions);
         return known;
+    }
+
+    /**
+     * A topic keeps its id when it is restored under another name, so the group may see no change. Its partitions are
+     * lost under the former name, and arrive again. Returns them.
+     */
+    public Set<PartitionId> renameBy(ClusterView view, TopicSelection subscription) {
+        Set<PartitionId> renamed = new TreeSet<>();
+        delivered.forEach((partition, name) -> {
+            boolean hasItsName = view.topic(name)
+                    .filter(topic -> topic.id().equals(partition.topic()))
+                    .isPresent();
+            if (!hasItsName
+                    && view.topic(partition.topic())
+                            .filter(topic -> subscription.covers(topic.name()))
+                            .isPresent()) {
+                renamed.add(partition);
+            }
+        });
+        delivered.keySet().removeAll(renamed);
+        lost.addAll(renamed);
+        add(renamed);
+        return renamed;
     }
 
     /** The application knows that it lost these. */
@@ -88,6 +115,7 @@ public final class PendingAssignments {
     public void clear() {
         arriving.clear();
         lost.clear();
+        delivered.clear();
         takenBack++;
     }
 
@@ -136,6 +164,7 @@ public final class PendingAssignments {
                     && partition.partition() < topic.get().partitions().size();
             if (isKnown && arrival.isAsked()) {
                 String name = topic.get().name();
+                delivered.put(partition, name);
                 ready.put(
                         new TopicPartition(name, partition.partition()),
                         new Start(partition, arrival.committed(), beginnings.of(name, partition, arrival.oldestMs())));

@@ -21,6 +21,7 @@ import io.lograft.proto.v1.QueuePagesRead;
 import io.lograft.proto.v1.QueuePositionsChange;
 import io.lograft.proto.v1.QueueReset;
 import io.lograft.proto.v1.QueueTopicEnrolment;
+import io.lograft.proto.v1.QueueTopicValue;
 import io.lograft.proto.v1.QueueWrite;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
@@ -312,12 +313,16 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
 
     private AskAboutQueueResponse enrol(
             String queue, QueueTopicEnrolment enrolment, ShardTurn<AskAboutQueueResponse> turn) {
+        // The queue may know the topic under the name that it had before a restore.
+        QueueTopicValue firstSeen = stored.topics(queue).values().stream()
+                .filter(known -> known.getTopicId().equals(enrolment.getTopic().getTopicId()))
+                .findFirst()
+                .orElse(enrolment.getTopic());
         if (!stored.topics(queue).containsKey(enrolment.getName())) {
-            turn.append(List.of(change(
-                    topicKey(queue, enrolment.getName()), enrolment.getTopic().toByteString())));
+            turn.append(List.of(change(topicKey(queue, enrolment.getName()), firstSeen.toByteString())));
         }
         return AskAboutQueueResponse.newBuilder()
-                .setFirstSeen(stored.topics(queue).getOrDefault(enrolment.getName(), enrolment.getTopic()))
+                .setFirstSeen(stored.topics(queue).getOrDefault(enrolment.getName(), firstSeen))
                 .build();
     }
 

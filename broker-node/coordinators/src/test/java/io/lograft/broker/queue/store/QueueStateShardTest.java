@@ -154,6 +154,22 @@ final class QueueStateShardTest {
     }
 
     @Test
+    void partitionsThatWereAddedStillCountAsAddedAfterARestoreUnderAnotherName() {
+        AskAboutQueueRequest.Builder enrol = AskAboutQueueRequest.newBuilder().setQueue("jobs");
+        enrol.getEnrolBuilder()
+                .setName("orders")
+                .getTopicBuilder()
+                .setTopicId(ByteString.copyFrom(new TopicId(1, 1).toBytes()))
+                .setPartitionCount(1);
+        shard.handle(1, enrol.build(), turn);
+
+        enrol.getEnrolBuilder().setName("before").getTopicBuilder().setPartitionCount(3);
+        shard.handle(2, enrol.build(), turn);
+
+        assertThat(turn.answer.getFirstSeen().getPartitionCount()).isEqualTo(1);
+    }
+
+    @Test
     void aLeaderThatRepeatsItsLoadStillLearnsThatItHasTakenOver() {
         write(load(1), 1, 0, STATE);
         load(2);
