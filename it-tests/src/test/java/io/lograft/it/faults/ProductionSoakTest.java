@@ -64,7 +64,7 @@ class ProductionSoakTest {
             "log.journal.bytes=16777216",
             "log.segment.bytes=262144",
             "log.local.retention.bytes=262144",
-            "log.open.files.max=200");
+            "log.open.files.max=100");
     /** The release does not know these. The bound on producers is one that the churn reaches within minutes. */
     private static final List<String> NEW_SETTINGS =
             List.of("num.threads.per.pool=" + CORES, "max.producer.states=10000", "health.probation.ms=5000");

@@ -15,6 +15,7 @@ import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /**
@@ -84,12 +85,22 @@ record WorkerShifts(Lograft cluster, Map<String, Object> kafkaSettings, String t
                     confirms.computeIfAbsent(record.partition(), first -> new ArrayList<>())
                             .add(acknowledge(worker, consumer, record));
                 }
-                consumer.commitSync(CONFIRMATION_MAX).forEach((partition, failure) -> {
-                    if (failure.isEmpty()) {
-                        confirms.getOrDefault(partition.partition(), List.of()).forEach(Runnable::run);
-                    }
-                });
+                confirmedPartitions(consumer)
+                        .forEach(partition ->
+                                confirms.getOrDefault(partition, List.of()).forEach(Runnable::run));
             }
+        }
+    }
+
+    /** Verdicts that a fault holds up for longer stay unconfirmed in the history. */
+    private static List<Integer> confirmedPartitions(KafkaShareConsumer<String, String> consumer) {
+        try {
+            return consumer.commitSync(CONFIRMATION_MAX).entrySet().stream()
+                    .filter(outcome -> outcome.getValue().isEmpty())
+                    .map(outcome -> outcome.getKey().partition())
+                    .toList();
+        } catch (TimeoutException unanswered) {
+            return List.of();
         }
     }
 
