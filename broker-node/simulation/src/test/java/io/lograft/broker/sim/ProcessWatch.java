@@ -166,7 +166,8 @@ final class ProcessWatch implements PartitionRegistry.Watcher {
                     + effect.getClass().getSimpleName());
             if (effect instanceof LifeEffect.Delete delete) {
                 storage.deleted(delete.place().id(), delete.place().directory());
-            } else if (effect instanceof LifeEffect.SetAside aside) {
+            } else if (effect instanceof LifeEffect.SetAside aside
+                    && isUsable(aside.place().directory())) {
                 storage.deleted(aside.place().id(), aside.place().directory());
             } else if (effect instanceof LifeEffect.Halt) {
                 storage.damageIsRead();
@@ -238,6 +239,12 @@ final class ProcessWatch implements PartitionRegistry.Watcher {
                 storage.lossesReported(reported);
             }
         });
+    }
+
+    /** A failed directory keeps its damaged logs, and their loss is told when it is back. */
+    private boolean isUsable(DirectoryId directory) {
+        return process.storages().usable().stream()
+                .anyMatch(usable -> usable.directoryId().equals(directory));
     }
 
     boolean hasGivenUp() {
