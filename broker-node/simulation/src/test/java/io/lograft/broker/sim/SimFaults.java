@@ -2,8 +2,8 @@ package io.lograft.broker.sim;
 
 import io.lograft.broker.host.LogStorage;
 import io.lograft.broker.sim.world.SimWorld;
+import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.DirectoryId;
-import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -332,10 +332,14 @@ final class SimFaults {
     /** Clones the disk, or puts the clone back, if it is of an earlier registration. */
     private void oldCopy(SimMachine machine) throws IOException {
         SimDisk disk = machine.storage().anyDisk();
+        // A registration during which the disk was offline has left no trace on it.
         long lastUnfenced = cluster.quorum()
                 .image()
                 .broker(new BrokerId(machine.id()))
-                .map(BrokerImage::lastUnfencedEpoch)
+                .map(broker -> broker.directories().offline().stream()
+                        .mapToLong(BrokerDirectories.Offline::lastUnfencedEpoch)
+                        .findFirst()
+                        .orElse(broker.lastUnfencedEpoch()))
                 .orElse(-1L);
         long copied = disk.copyBrokerEpoch();
         if (machine.storage().hasFlippedBits()) {

@@ -53,8 +53,16 @@ public final class SimReplicaLog {
         if (offset <= log.logStartOffset() || offset >= log.logEndOffset()) {
             return offset;
         }
-        return Math.max(
-                log.logStartOffset(), BatchHeader.read(bytes(log, offset, 1), 0).baseOffset());
+        long start = headerAt(offset).baseOffset();
+        // A read cuts an empty batch to the offset that it asks for.
+        while (start > log.logStartOffset() && headerAt(start - 1).nextOffset() > offset) {
+            start = headerAt(start - 1).baseOffset();
+        }
+        return Math.max(log.logStartOffset(), start);
+    }
+
+    private BatchHeader headerAt(long offset) {
+        return BatchHeader.read(bytes(log, offset, 1), 0);
     }
 
     /** Returns the batches that the change has added. A change that the log refused has dropped nothing. */
