@@ -79,9 +79,18 @@ func main() {
 	check(err)
 
 	reading, stop := context.WithCancel(context.Background())
-	read := reader{time.AfterFunc(time.Hour, stop)}
+	// The program ends once all is written, and nothing has been read for a while.
+	written := make(chan struct{})
+	read := reader{time.AfterFunc(time.Hour, func() {
+		select {
+		case <-written:
+			stop()
+		default:
+		}
+	})}
 	go func() {
 		write(producer, topic, partitions, count)
+		close(written)
 		read.quiet.Reset(quiet)
 	}()
 	for reading.Err() == nil { // Consume returns whenever the group shares the partitions out again
