@@ -50,12 +50,20 @@ final class ResourceUse {
         for (int id : brokers.ids()) {
             String objects = brokers.liveObjects(id);
             Files.writeString(reports.resolve("heap-%d-minute-%02d.txt".formatted(id, age.toMinutes())), objects);
-            heapBytes += ClusterProcesses.totalBytes(objects);
+            heapBytes += ClusterProcesses.totalBytes(objects) - fillerBytes(objects);
             threads += countIn(id, "task");
             files += countIn(id, "fd");
         }
         samples.add(new Sample(age, heapBytes / 1024, threads, files));
         return samples.getLast().toString();
+    }
+
+    /** The collector leaves some garbage in place, and lists it as this class. */
+    private static long fillerBytes(String objects) {
+        return objects.lines()
+                .filter(line -> line.contains("jdk.internal.vm.FillerElement"))
+                .mapToLong(line -> Long.parseLong(line.strip().split(" +", -1)[2]))
+                .sum();
     }
 
     private long countIn(int id, String directory) throws IOException {
