@@ -14,11 +14,17 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * A leader's message as a follower gets it, with its batches in pooled memory: a new array for each message has to be
- * cleared, and is in no cache of the processor. The next message may overwrite the memory once all replicas have handled
+ * A leader's message as a follower gets it. A large one has its batches in pooled memory: a new array for each message has
+ * to be cleared, and is in no cache of the processor. The next message may overwrite the memory once all replicas have handled
  * their events, so they must keep none of its bytes.
  */
 final class LeaderMessage {
+    /**
+     * For smaller messages, Netty's pool would keep at least 128 KiB of heap for each thread and each of its 16 sizes. That
+     * is over 2 MiB for each core, taken bit by bit for hours.
+     */
+    static final int POOLED_BYTES_MIN = 32 << 10;
+
     private final ReplicateResponse fields;
     private final ByteBuf memory;
 
@@ -67,7 +73,7 @@ final class LeaderMessage {
             try {
                 if (message instanceof KnownLength) {
                     int size = message.available();
-                    memory = pool.heapBuffer(size);
+                    memory = size < POOLED_BYTES_MIN ? Unpooled.wrappedBuffer(new byte[size]) : pool.heapBuffer(size);
                     memory.writerIndex(message.readNBytes(memory.array(), memory.arrayOffset(), size));
                 } else {
                     memory = Unpooled.wrappedBuffer(message.readAllBytes());

@@ -23,6 +23,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class LeaderMessageTest {
+    private static final String LARGE = "x".repeat(LeaderMessage.POOLED_BYTES_MIN);
+
     private final UnpooledByteBufAllocator pool = new UnpooledByteBufAllocator(false);
     private final List<String> batches = new ArrayList<>();
     private final List<Runnable> unhandled = new ArrayList<>();
@@ -64,8 +66,8 @@ final class LeaderMessageTest {
 
     @Test
     void theMemoryGoesBackWhenTheLastReplicaHasHandledItsEvent() {
-        read(new Received(message(append("first"), append("second")))).deliver(1, this::take);
-        assertThat(batches).containsExactly("first", "second");
+        read(new Received(message(append(LARGE), append("second")))).deliver(1, this::take);
+        assertThat(batches).containsExactly(LARGE, "second");
 
         unhandled.getLast().run();
         assertThat(lentBytes()).isPositive();
@@ -74,8 +76,17 @@ final class LeaderMessageTest {
     }
 
     @Test
+    void smallMessagesTakeNothingFromThePool() {
+        read(new Received(message())).discard();
+        read(new Received(message(append("first")))).deliver(1, this::take);
+
+        assertThat(batches).containsExactly("first");
+        assertThat(lentBytes()).isZero();
+    }
+
+    @Test
     void aMessageThatEndsItsStreamKeepsNoMemory() {
-        LeaderMessage message = read(new Received(message(append("first"), ReplicaAppend.getDefaultInstance())));
+        LeaderMessage message = read(new Received(message(append(LARGE), ReplicaAppend.getDefaultInstance())));
         assertThatIllegalArgumentException().isThrownBy(() -> message.deliver(1, this::take));
         assertThat(lentBytes()).isPositive();
         unhandled.getFirst().run();
@@ -84,7 +95,7 @@ final class LeaderMessageTest {
 
     @Test
     void aCutMessageFailsTheCallAndKeepsNoMemory() {
-        Received cut = new Received(Arrays.copyOf(message(append("first")), 5));
+        Received cut = new Received(Arrays.copyOf(message(append(LARGE)), LARGE.length()));
         assertThatThrownBy(() -> read(cut)).hasMessageContaining("INTERNAL");
         assertThat(lentBytes()).isZero();
     }
