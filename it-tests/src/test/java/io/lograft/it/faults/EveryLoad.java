@@ -152,7 +152,7 @@ final class EveryLoad implements AutoCloseable {
 
     /** How far the loads have come. */
     String progress() {
-        return "%d keyed records, %d records for the mirror, %d schemas, commits %s, verdicts %s"
+        return "%d keyed records, %d records for the mirror, %d validated records, commits %s, verdicts %s"
                 .formatted(
                         keyed.acknowledgedCount(),
                         mirrored.acknowledgedCount(),

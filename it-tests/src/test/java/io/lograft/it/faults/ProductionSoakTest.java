@@ -67,7 +67,7 @@ class ProductionSoakTest {
             "log.open.files.max=100");
     /** The release does not know these. The bound on producers is one that the churn reaches within minutes. */
     private static final List<String> NEW_SETTINGS =
-            List.of("num.threads.per.pool=" + CORES, "max.producer.states=10000", "health.probation.ms=5000");
+            List.of("num.threads.per.pool=" + CORES, "max.producer.states=5000", "health.probation.ms=5000");
 
     @RegisterExtension
     final ClusterProcesses brokers = ClusterProcesses.onHosts(BROKERS)

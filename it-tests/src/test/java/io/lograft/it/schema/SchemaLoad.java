@@ -25,7 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Registers one schema after the other, at each broker in turn. Each is used at once for a record in a topic with
+ * Registers one schema after the other, at each broker in turn, and later mostly those that it has. Each is used at once for a record in a topic with
  * validation, and a record that does not fit it must be refused. The order of its life: {@link #start}, the faults,
  * {@link #finish}, {@link #close}. The methods are for one thread.
  */
@@ -34,6 +34,10 @@ public final class SchemaLoad implements AutoCloseable {
     private static final String SUBJECT = TOPIC + "-value";
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
+    /** Brokers keep each schema in their heap, so only every twentieth is new after so many. A leak would else be hidden. */
+    private static final int ALL_NEW_MAX = 300;
+
+    private static final int ONE_NEW_IN = 20;
     /** Faults are shorter, so no record may fail. */
     private static final Duration DELIVERY_MAX = Duration.ofMinutes(10);
 
@@ -42,6 +46,9 @@ public final class SchemaLoad implements AutoCloseable {
 
     /** The acknowledged id of each schema, whose label is its index here. */
     private final List<Integer> ids = new CopyOnWriteArrayList<>();
+
+    /** The id in each record that was written. */
+    private final List<Integer> used = new CopyOnWriteArrayList<>();
 
     private final CompletableFuture<Void> writing;
     private volatile boolean isEnding;
@@ -69,12 +76,21 @@ public final class SchemaLoad implements AutoCloseable {
 
     private void write(List<RegistryCalls> registries) {
         for (int turn = 0; !isEnding; turn++) {
-            register(registries.get(turn % registries.size()), ids.size()).ifPresent(id -> {
+            int label = nextLabel();
+            register(registries.get(turn % registries.size()), label).ifPresent(id -> {
+                if (label == ids.size()) {
+                    ids.add(id);
+                }
+                assertThat(id).as("the id of schema %d", label).isEqualTo(ids.get(label));
                 use(id);
-                ids.add(id);
+                used.add(id);
             });
             LockSupport.parkNanos(PAUSE.toNanos());
         }
+    }
+
+    private int nextLabel() {
+        return count() < ALL_NEW_MAX || count() % ONE_NEW_IN == 0 ? ids.size() : count() % ids.size();
     }
 
     /** Empty if the broker is down, or if the registry has no leader. */
@@ -100,9 +116,9 @@ public final class SchemaLoad implements AutoCloseable {
         return encoded(id, "with schema " + id);
     }
 
-    /** How many schemas are registered and used. */
+    /** How often a schema was registered and used. */
     public int count() {
-        return ids.size();
+        return used.size();
     }
 
     /** Returns once another schema is registered and used. */
@@ -133,8 +149,10 @@ public final class SchemaLoad implements AutoCloseable {
         }
         assertThat(values(timeout))
                 .as("the values in %s", TOPIC)
-                .containsExactlyElementsOf(ids.stream().map(SchemaLoad::valueOf).toList());
-        return ids.size() + " schemas have kept their ids. For each, one record is stored and one was refused";
+                .containsExactlyElementsOf(
+                        used.stream().map(SchemaLoad::valueOf).toList());
+        return "%d schemas have kept their ids. With them, %d records are stored and as many were refused"
+                .formatted(ids.size(), used.size());
     }
 
     private List<byte[]> values(Duration timeout) {
