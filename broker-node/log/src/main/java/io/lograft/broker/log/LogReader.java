@@ -151,22 +151,24 @@ final class LogReader {
             throw new CorruptLogException(file.path(), position, first.baseOffset(), damage);
         }
         // The batches before any damage are served, and the reader's next read reports it.
-        bytes.limit(BatchFrames.sizeBytes(headers));
-        requireEpochs(view, headers, file.path(), position);
-        return new BatchRun(first.baseOffset(), headers.getLast().nextOffset(), bytes);
+        requireEpoch(view, headers.getFirst(), file.path(), position);
+        List<BatchHeader> intact =
+                headers.stream().takeWhile(header -> hasItsEpoch(view, header)).toList();
+        bytes.limit(BatchFrames.sizeBytes(intact));
+        return new BatchRun(first.baseOffset(), intact.getLast().nextOffset(), bytes);
+    }
+
+    static void requireEpoch(LogView view, BatchHeader header, String path, long position) throws CorruptLogException {
+        if (!hasItsEpoch(view, header)) {
+            String reason = "leader epoch " + header.leaderEpoch() + ", not "
+                    + view.epochs().epochAt(header.lastOffset());
+            throw new CorruptLogException(path, position, header.baseOffset(), reason);
+        }
     }
 
     /** The format's checksum does not cover the leader epoch, but the history of epochs has the expected value. */
-    static void requireEpochs(LogView view, List<BatchHeader> headers, String path, long position)
-            throws CorruptLogException {
-        long at = position;
-        for (BatchHeader header : headers) {
-            int known = view.epochs().epochAt(header.lastOffset());
-            if (known >= 0 && known != header.leaderEpoch()) {
-                throw new CorruptLogException(
-                        path, at, header.baseOffset(), "leader epoch " + header.leaderEpoch() + ", not " + known);
-            }
-            at += header.sizeBytes();
-        }
+    private static boolean hasItsEpoch(LogView view, BatchHeader header) {
+        int known = view.epochs().epochAt(header.lastOffset());
+        return known < 0 || known == header.leaderEpoch();
     }
 }

@@ -1,7 +1,6 @@
 package io.lograft.broker.log;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -31,8 +30,7 @@ public record VerifiedRun(long nextOffset, int sizeBytes, Optional<CorruptLogExc
                     throw scanner.corruption();
                 }
                 scanner.requireChecksumInPieces();
-                LogReader.requireEpochs(
-                        view, List.of(scanner.header()), segment.log().path(), scanner.position());
+                LogReader.requireEpoch(view, scanner.header(), segment.log().path(), scanner.position());
                 next = scanner.nextOffset();
                 sizeBytes += scanner.header().sizeBytes();
             }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lograft.broker.log.cache.ReadCache;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
+import io.lograft.record.BatchHeader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -135,6 +136,16 @@ final class CachedReadTest {
 
         assertThat(read(log, 0, ALL)).isEqualTo(first);
         assertThatThrownBy(() -> read(log, 1, ALL)).isInstanceOf(CorruptLogException.class);
+    }
+
+    @Test
+    void theBatchesBeforeAWrongEpochAreServedAndTheNextReadMeetsIt() throws IOException {
+        PartitionLog log = logOf(store, "a", "b");
+        byte[] first = uncached(log, 0, 1);
+        store.flipBit(SEGMENT, first.length + BatchHeader.LEADER_EPOCH_POSITION, 0);
+
+        assertThat(read(log, 0, ALL)).isEqualTo(first);
+        assertThatThrownBy(() -> read(log, 1, ALL)).hasMessageContaining("leader epoch");
     }
 
     @Test
