@@ -8,9 +8,13 @@ import io.lograft.broker.log.io.Deletion;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Tracks how far a log is compacted, and swaps compacted segments in. Owned by the partition loop. */
 final class CompactionLedger {
+    private static final Logger LOG = LoggerFactory.getLogger(CompactionLedger.class);
+
     private final PartitionFiles files;
     private CompactionCheckpoint checkpoint;
     private long nextHorizonMs;
@@ -19,11 +23,16 @@ final class CompactionLedger {
     /** Names given to a compacted segment are not durable yet. */
     private boolean isUnsettled;
 
-    /** With a damaged checkpoint, any tombstone below the log end is taken to be gone. */
+    /** With a damaged or deleted checkpoint, any tombstone below the log end is taken to be gone. */
     CompactionLedger(PartitionFiles files, long logEndOffset) throws IOException {
         this.files = files;
-        this.checkpoint =
-                files.readCompaction().orElse(CompactionCheckpoint.NOTHING.withTombstonesGoneBelow(logEndOffset));
+        this.checkpoint = files.readCompaction().orElseGet(() -> {
+            LOG.warn(
+                    "the compaction checkpoint of {} is damaged or missing, so any tombstone below offset {} may be gone",
+                    files.directory(),
+                    logEndOffset);
+            return CompactionCheckpoint.NOTHING.withTombstonesGoneBelow(logEndOffset);
+        });
         // Compacted logs of the first version do not say it: the next run finds out.
         this.nextHorizonMs = checkpoint.cleanedTo() == 0 ? Long.MAX_VALUE : files.readTombstoneHorizon();
     }
@@ -67,6 +76,10 @@ final class CompactionLedger {
 
     /** A compaction has finished; where the log was truncated meanwhile it may have to be done again. */
     void compacted(Compaction.Result result, long truncations) throws IOException {
+        if (checkpoint.equals(CompactionCheckpoint.NOTHING)) {
+            // The checkpoint comes first, because a horizon without one is taken for damage.
+            files.writeCompaction(checkpoint);
+        }
         if (result.nextHorizonMs() != nextHorizonMs || checkpoint.cleanedTo() == 0) {
             files.writeTombstoneHorizon(result.nextHorizonMs());
             nextHorizonMs = result.nextHorizonMs();

@@ -299,12 +299,14 @@ record PartitionFiles(FileStore store, String directory) {
         store.delete(directory + "/" + mark.fileName());
     }
 
-    /** The compaction checkpoint; empty if the file is damaged. */
+    /** The compaction checkpoint; empty if the file is damaged, or is missing although the log was compacted. */
     Optional<CompactionCheckpoint> readCompaction() throws IOException {
         String path = directory + "/" + COMPACTION;
-        return store.exists(path)
-                ? CompactionCheckpoint.decode(WholeFile.read(store, path))
-                : Optional.of(CompactionCheckpoint.NOTHING);
+        if (store.exists(path)) {
+            return CompactionCheckpoint.decode(WholeFile.read(store, path));
+        }
+        boolean wasCompacted = store.exists(directory + "/" + TOMBSTONE_HORIZON);
+        return wasCompacted ? Optional.empty() : Optional.of(CompactionCheckpoint.NOTHING);
     }
 
     void writeCompaction(CompactionCheckpoint checkpoint) throws IOException {

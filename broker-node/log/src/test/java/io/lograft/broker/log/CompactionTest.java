@@ -250,6 +250,20 @@ final class CompactionTest {
         assertThat(compact(harness)).as("all of it is looked at again").isEqualTo(1);
     }
 
+    @Test
+    void aDeletedCheckpointCountsAsDamaged() throws IOException {
+        LogHarness harness = harness(CONFIG);
+        append(harness, Compactions.batch("a", "1"));
+        roll(harness);
+        compact(harness);
+        harness.closeCleanly(1);
+        store.delete(LogHarness.NAME + "/compaction-checkpoint");
+
+        harness.open(nowMs);
+
+        assertThat(harness.log.compactionCheckpoint().tombstonesGoneBelow()).isEqualTo(1);
+    }
+
     @ParameterizedTest
     @EnumSource(Compression.class)
     void aBatchKeepsItsCodecItsEndsAndItsProducer(Compression codec) throws IOException {
