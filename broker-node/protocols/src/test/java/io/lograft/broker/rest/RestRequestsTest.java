@@ -142,6 +142,7 @@ final class RestRequestsTest {
 
         assertThat(response.status()).isEqualTo(status);
         assertThat(response.body().contains(quoted("'offset':0"))).isEqualTo(first.equals("fine"));
+        assertThat(response.body()).contains("planted: repeat the same request");
     }
 
     @ParameterizedTest

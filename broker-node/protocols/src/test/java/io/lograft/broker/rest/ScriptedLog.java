@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.transport.Responder;
+import io.lograft.client.core.produce.NamedStops;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.FetchOneRequest;
 import io.lograft.proto.v1.FetchOneResponse;
@@ -51,7 +52,8 @@ final class ScriptedLog extends LogServiceGrpc.LogServiceImplBase {
     private void append(PublishOneRequest request, PublishBatchResponse.Builder response) {
         String key = request.getRecord().getKey().toStringUtf8().replace("\"", "");
         if (key.matches("[A-Z]+_[A-Z_]+")) {
-            response.addResultsBuilder().setFailure(ErrorCodes.failure(ErrorCode.valueOf(key), "planted"));
+            response.addResultsBuilder()
+                    .setFailure(ErrorCodes.failure(ErrorCode.valueOf(key), "planted: " + NamedStops.ADVICE));
             return;
         }
         response.addResultsBuilder().setOffset(records.size()).setDuplicate(key.equals("again"));

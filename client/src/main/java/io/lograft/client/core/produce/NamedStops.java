@@ -16,6 +16,9 @@ import java.util.Map;
  * thread that sends.
  */
 public final class NamedStops {
+    /** Ends the message of a stop. HTTP and the released packages for Python and Node.js look for these very words. */
+    public static final String ADVICE = "send them again with another producer or stream";
+
     private final Map<String, Failure> topics = new HashMap<>();
     private final Map<TopicPartition, Failure> partitions = new HashMap<>();
 
@@ -36,8 +39,8 @@ public final class NamedStops {
     public static Failure explain(Failure cause, Object place, long sequence) {
         return new Failure(
                 cause.code(),
-                cause.message() + "; all records of " + place + " from sequence " + sequence
-                        + " on have failed: send them again with another producer or stream");
+                cause.message() + "; all records of " + place + " from sequence " + sequence + " on have failed: "
+                        + ADVICE);
     }
 
     /** Why nothing is written to the topic; null if that is not so. */

@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LeaderTerm {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderTerm.class);
+    private static final String NOT_STARTED = "no worker has asked for records of this partition yet";
     private static final long REFUSE_MS = 500;
     private static final long UNLOAD_AFTER_MS = 300_000;
 
@@ -142,9 +143,9 @@ final class LeaderTerm {
         } else if (start.isPresent()) {
             isLoading = false;
             takeDeferred()
-                    .forEach(call -> call.refused().accept(new Failure(ErrorCode.NONE, this + ": it has not started")));
+                    .forEach(call -> call.refused().accept(new Failure(ErrorCode.NONE, this + ": " + NOT_STARTED)));
         } else {
-            end(ErrorCode.NONE, "it has not started");
+            end(ErrorCode.NONE, NOT_STARTED);
         }
     }
 

@@ -140,8 +140,8 @@ final class NamedSequences {
         return ProducerStates.refused(
                 ErrorCode.OUT_OF_ORDER_SEQUENCE,
                 batch,
-                "of sequences " + first + " to " + last
-                        + " some or all were skipped, or written in another batch; the last one written is " + newest);
+                "sequences " + first + " to " + last + " are not all new, and do not repeat an earlier batch;"
+                        + " new records need sequences above " + newest);
     }
 
     /**

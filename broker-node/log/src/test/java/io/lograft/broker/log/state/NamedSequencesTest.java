@@ -84,17 +84,17 @@ final class NamedSequencesTest {
     @Test
     void whatIsNewOnlyInPartIsOutOfOrder() {
         append(70, 3, 10);
-        assertRefused(check(72, 2), ErrorCode.OUT_OF_ORDER_SEQUENCE, "the last one written is 72");
+        assertRefused(check(72, 2), ErrorCode.OUT_OF_ORDER_SEQUENCE, "sequences above 72");
         append(73, 1, 13);
-        assertRefused(check(72, 2), ErrorCode.OUT_OF_ORDER_SEQUENCE, "the last one written is 73");
+        assertRefused(check(72, 2), ErrorCode.OUT_OF_ORDER_SEQUENCE, "sequences above 73");
     }
 
     @Test
     void whatWasSkippedIsNoDuplicate() {
         append(70, 3, 10);
         append(80, 3, 13);
-        assertRefused(check(75, 1), ErrorCode.OUT_OF_ORDER_SEQUENCE, "were skipped");
-        assertRefused(check(72, 9), ErrorCode.OUT_OF_ORDER_SEQUENCE, "the last one written is 82");
+        assertRefused(check(75, 1), ErrorCode.OUT_OF_ORDER_SEQUENCE, "not all new");
+        assertRefused(check(72, 9), ErrorCode.OUT_OF_ORDER_SEQUENCE, "sequences above 82");
     }
 
     @Test
@@ -134,7 +134,7 @@ final class NamedSequencesTest {
         assertThat(states.check(batch(19, 2, 0), new SentSequences(10, 0)))
                 .isEqualTo(new SequenceCheck.Duplicate(-1, 15));
         assertThat(check(10, 1)).isEqualTo(new SequenceCheck.Duplicate(-1, 15));
-        assertRefused(check(7, 1), ErrorCode.OUT_OF_ORDER_SEQUENCE, "were skipped");
+        assertRefused(check(7, 1), ErrorCode.OUT_OF_ORDER_SEQUENCE, "not all new");
         assertRefused(
                 states.check(batch(29, 2, 0), new SentSequences(22, 21)),
                 ErrorCode.OUT_OF_ORDER_SEQUENCE,
