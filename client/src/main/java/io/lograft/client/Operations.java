@@ -86,6 +86,9 @@ public final class Operations {
             long heapUsedBytes,
             long heapMaxBytes) {}
 
+    /** A replica with damage that is not repaired yet. {@code offset} is the first that is known to be unreadable. */
+    public record DamagedReplica(TopicPartition partition, int brokerId, long offset) {}
+
     /**
      * The load of all partitions that have a leader.
      *
@@ -163,9 +166,7 @@ public final class Operations {
 
     /** The brokers that answer in time, but for those before 0.4.0. Empty if you may not describe the cluster. */
     public List<RunningBroker> runningBrokers() {
-        DescribeLoadRequest request =
-                DescribeLoadRequest.newBuilder().setProcessesOnly(true).build();
-        return calls.ask(OperationsServiceGrpc.getDescribeLoadMethod(), request).getProcessesList().stream()
+        return withoutPartitions().getProcessesList().stream()
                 .map(one -> new RunningBroker(
                         one.getBrokerId(),
                         one.getVersion(),
@@ -175,6 +176,20 @@ public final class Operations {
                         one.getHeapUsedBytes(),
                         one.getHeapMaxBytes()))
                 .toList();
+    }
+
+    /** The damage that the brokers which answer in time have found, in the topics that you may see. */
+    public List<DamagedReplica> damagedReplicas() {
+        return withoutPartitions().getDamagedReplicasList().stream()
+                .map(one -> new DamagedReplica(
+                        new TopicPartition(one.getTopic(), one.getPartition()), one.getBrokerId(), one.getOffset()))
+                .toList();
+    }
+
+    private DescribeLoadResponse withoutPartitions() {
+        return calls.ask(
+                OperationsServiceGrpc.getDescribeLoadMethod(),
+                DescribeLoadRequest.newBuilder().setProcessesOnly(true).build());
     }
 
     /**

@@ -256,7 +256,7 @@ public final class BrokerNode implements AutoCloseable {
                 .service(sharedServices.state(), sharedServices.replicas(), backups, fatal);
         mirrors = NodeMirrors.of(serviceParts, sharedServices, schemas.store(), security.gatekeeper(), fatal);
         balance = new NodeBalance(serviceParts, systemThreads.loop("balancer", Clock.SYSTEM));
-        insight = new NodeInsight(serviceParts, sharedServices, security, metrics, fatal);
+        insight = new NodeInsight(serviceParts, sharedServices, security, member.scrubs(), metrics, fatal);
         console = new ConsoleHandler(
                 new ConsoleAccess(
                         config.operations().hasConsole(),

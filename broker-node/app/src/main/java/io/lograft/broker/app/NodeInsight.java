@@ -17,6 +17,7 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.ThreadPerTask;
 import io.lograft.broker.concurrent.Workers;
 import io.lograft.broker.group.GroupStanding;
+import io.lograft.broker.host.Scrubs;
 import io.lograft.broker.http.HttpEndpoints;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MetricFamily;
@@ -70,6 +71,7 @@ final class NodeInsight implements AutoCloseable {
             NodeServices.Parts parts,
             SharedServices shared,
             NodeSecurity security,
+            Scrubs scrubs,
             MicrometerMetrics metrics,
             Consumer<Throwable> fatal) {
         this.parts = parts;
@@ -84,7 +86,8 @@ final class NodeInsight implements AutoCloseable {
                 shared.state(), new OffsetQueries(shared.replicas(), parts.facts(), shared.offsets()), peers);
         PolicyGuard policies = parts.policies();
         service = new OperationsServiceApi(
-                new OperationsServiceApi.Knowledge(shared.state(), journal, settings, shared.replicas(), policies),
+                new OperationsServiceApi.Knowledge(
+                        shared.state(), journal, settings, shared.replicas(), policies, scrubs::damaged),
                 parts.clientCommands(),
                 security::upgradeObstacle,
                 peers,

@@ -3,6 +3,7 @@ package io.lograft.broker.report;
 import io.lograft.client.Admin;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.LograftException;
+import io.lograft.client.Operations;
 import io.lograft.client.QuorumDescription;
 import io.lograft.client.StorageStatus;
 import io.lograft.model.Problem;
@@ -26,7 +27,8 @@ public record HealthReport(
         ClusterDescription cluster,
         Optional<QuorumDescription> quorum,
         Map<Problem, Instant> since,
-        Optional<StorageStatus> storage) {
+        Optional<StorageStatus> storage,
+        List<Operations.DamagedReplica> damaged) {
 
     /** Throws {@link LograftException} where no broker answers. */
     public static HealthReport ask(Admin admin) {
@@ -37,7 +39,8 @@ public record HealthReport(
                 cluster,
                 quorum,
                 isHealthy ? Map.of() : ifAnswered(admin.operations()::problems).orElse(Map.of()),
-                ifAnswered(admin.storage()::statusOfBrokers));
+                ifAnswered(admin.storage()::statusOfBrokers),
+                ifAnswered(admin.operations()::damagedReplicas).orElse(List.of()));
     }
 
     /** A cluster in trouble may not answer all; its description says why. */
@@ -57,16 +60,17 @@ public record HealthReport(
         Map<Problem, Duration> ages = new EnumMap<>(Problem.class);
         since.forEach(
                 (problem, time) -> ages.put(problem, now.isAfter(time) ? Duration.between(time, now) : Duration.ZERO));
-        return withStorage(ClusterHealth.troubles(cluster, quorum, ages), now);
+        return withThoseOfBrokers(ClusterHealth.troubles(cluster, quorum, ages), now);
     }
 
     /** The same without the ages that {@link #since} has. */
     public List<String> plainTroubles(Instant now) {
-        return withStorage(ClusterHealth.troubles(cluster, quorum, Map.of()), now);
+        return withThoseOfBrokers(ClusterHealth.troubles(cluster, quorum, Map.of()), now);
     }
 
-    private List<String> withStorage(List<String> others, Instant now) {
+    private List<String> withThoseOfBrokers(List<String> others, Instant now) {
         List<String> troubles = new ArrayList<>(others);
+        ClusterHealth.damage(damaged).ifPresent(troubles::add);
         storage.ifPresent(status -> troubles.addAll(StorageFindings.troubles(status, now)));
         return troubles;
     }

@@ -69,8 +69,12 @@ public final class DirectoryScrub {
             stored = read();
             storedMs = clock.nowMs();
             progress = stored;
-            core = new ScrubCore(new ScrubbedReplicas(broker.controller(), host), config.intervalMs(), stored);
-            continueAfter(config.startDelayMs());
+            core = new ScrubCore(
+                    new ScrubbedReplicas(broker.controller(), host),
+                    config.intervalMs(),
+                    storedMs + config.startDelayMs(),
+                    stored);
+            continueAfter(config.restMs());
         });
     }
 
@@ -84,16 +88,21 @@ public final class DirectoryScrub {
     }
 
     private void onThread(Runnable task) {
-        if (!isStopped && broker.hosts().usable().contains(host)) {
+        if (isRunning()) {
             thread.execute(task);
         }
+    }
+
+    /** Any thread. */
+    boolean isRunning() {
+        return !isStopped && broker.hosts().usable().contains(host);
     }
 
     private void step() {
         if (isStopped) {
             return;
         }
-        Optional<ScrubStep> step = isAllowed() ? core.next(clock.nowMs(), clock.wallMs()) : Optional.empty();
+        Optional<ScrubStep> step = isAllowed() ? next() : Optional.empty();
         store();
         if (step.isEmpty()) {
             continueAfter(config.restMs());
@@ -129,6 +138,16 @@ public final class DirectoryScrub {
                         () -> core.surveyFailed(survey.peer()));
             case ScrubStep.Refill refill -> verify(replica, refill.offset()).ifPresent(replica::readFailed);
         }
+    }
+
+    private Optional<ScrubStep> next() {
+        for (PartitionRuntime replica : host.replicas().replicas()) {
+            replica.takeDamageMet()
+                    .ifPresent(damage -> core.suspect(
+                            replica.id(),
+                            Math.max(damage.offset(), replica.log().logStartOffset())));
+        }
+        return core.next(clock.nowMs(), clock.wallMs());
     }
 
     /** Brokers of older versions cannot help with a repair. */

@@ -19,6 +19,14 @@ record ScrubbedReplicas(ControllerLink controller, DirectoryHosts.Host host) imp
     }
 
     @Override
+    public long startOffset(PartitionId id) {
+        return host.replicas()
+                .replica(id)
+                .map(replica -> replica.log().logStartOffset())
+                .orElse(0L);
+    }
+
+    @Override
     public Optional<Others> others(PartitionId id) {
         ClusterImage image = controller.image();
         BrokerId self = controller.registration().id();

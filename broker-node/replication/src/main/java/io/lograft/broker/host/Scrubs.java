@@ -4,6 +4,7 @@ import io.lograft.broker.cluster.ControllerLink;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.host.scrub.ScrubConfig;
+import io.lograft.broker.host.scrub.ScrubProgress;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.command.DirectoryId;
@@ -52,6 +53,14 @@ public final class Scrubs {
     /** Empty if the scrub is turned off. */
     public List<DirectoryScrub> all() {
         return List.copyOf(scrubs);
+    }
+
+    /** The damage that is not repaired yet. A failed directory is reported as a whole, so its replicas are left out. */
+    public List<ScrubProgress.Point> damaged() {
+        return scrubs.stream()
+                .filter(DirectoryScrub::isRunning)
+                .flatMap(scrub -> scrub.progress().damaged().stream())
+                .toList();
     }
 
     /** Answers a peer, also if the scrub is turned off here. */

@@ -85,6 +85,8 @@ final class Visible {
         return all.toBuilder()
                 .clearPartitions()
                 .addAllPartitions(only(all.getPartitionsList(), load -> caller.maySee(load.getTopic())))
+                .clearDamagedReplicas()
+                .addAllDamagedReplicas(only(all.getDamagedReplicasList(), replica -> caller.maySee(replica.getTopic())))
                 .clearProcesses()
                 .addAllProcesses(
                         only(all.getProcessesList(), process -> caller.may(Operation.DESCRIBE, Resource.CLUSTER)))

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
+import io.lograft.broker.host.scrub.ScrubProgress;
 import io.lograft.broker.metrics.Traffic;
 import io.lograft.broker.monitoring.Journal;
 import io.lograft.broker.monitoring.OwnProcess;
@@ -31,6 +32,7 @@ import io.lograft.model.SettingValue;
 import io.lograft.proto.v1.AlterBrokerSettingsRequest;
 import io.lograft.proto.v1.AlterBrokerSettingsResponse;
 import io.lograft.proto.v1.BrokerProcess;
+import io.lograft.proto.v1.DamagedReplica;
 import io.lograft.proto.v1.DescribeLoadRequest;
 import io.lograft.proto.v1.DescribeLoadResponse;
 import io.lograft.proto.v1.DescribeSettingsRequest;
@@ -47,6 +49,7 @@ import io.lograft.proto.v1.SaveMetadataRequest;
 import io.lograft.proto.v1.SaveMetadataResponse;
 import io.lograft.proto.v1.UpgradeMetadataRequest;
 import io.lograft.proto.v1.UpgradeMetadataResponse;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -62,7 +65,10 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
             Journal journal,
             SettingSources settings,
             LocalReplicas replicas,
-            PolicyGuard policies) {}
+            PolicyGuard policies,
+            Supplier<List<ScrubProgress.Point>> damage) {}
+
+    private static final int DAMAGED_REPLICAS_MAX = 100;
 
     private final Knowledge known;
     private final ClusterState state;
@@ -115,7 +121,8 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
                 request.toBuilder().setOwnPartitionsOnly(true).build();
         CompletableFuture<DescribeLoadResponse.Builder> all = CompletableFuture.supplyAsync(
                 () -> (request.getProcessesOnly() ? DescribeLoadResponse.newBuilder() : ownLoad())
-                        .addProcesses(ownProcess()),
+                        .addProcesses(ownProcess())
+                        .addAllDamagedReplicas(ownDamage()),
                 worker);
         for (BrokerImage broker : state.image().brokers().values()) {
             if (!request.getOwnPartitionsOnly()
@@ -142,6 +149,20 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
                 .setHeapUsedBytes(OwnProcess.heapUsedBytes())
                 .setHeapMaxBytes(Runtime.getRuntime().maxMemory())
                 .build();
+    }
+
+    private List<DamagedReplica> ownDamage() {
+        ClusterImage image = state.image();
+        return known.damage().get().stream()
+                .flatMap(place -> image.topic(place.id().topic()).stream()
+                        .map(topic -> DamagedReplica.newBuilder()
+                                .setTopic(topic.name())
+                                .setPartition(place.id().partition())
+                                .setBrokerId(state.self().value())
+                                .setOffset(place.offset())
+                                .build()))
+                .limit(DAMAGED_REPLICAS_MAX)
+                .toList();
     }
 
     private DescribeLoadResponse.Builder ownLoad() {

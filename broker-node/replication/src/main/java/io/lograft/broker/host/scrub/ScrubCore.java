@@ -12,11 +12,12 @@ import java.util.stream.Stream;
 /**
  * The scrub of one log directory. A pass walks through its replicas in the order of their ids. A {@link ScrubWalk} that
  * meets trouble leaves the pass, and continues as a repair. The pass and the repairs take turns, so that neither holds
- * up the other. Pure.
+ * up the other. Damage that a reader has met begins a repair too. Pure.
  */
 public final class ScrubCore {
     private final ScrubFacts facts;
     private final long intervalMs;
+    private final long quietUntilMs;
     /** The one whose turn is next comes first. */
     private final SequencedMap<PartitionId, ScrubWalk> repairs = new LinkedHashMap<>();
 
@@ -28,7 +29,9 @@ public final class ScrubCore {
     /** The walk of the last step. */
     private ScrubWalk current;
 
-    public ScrubCore(ScrubFacts facts, long intervalMs, ScrubProgress stored) {
+    /** Only repairs run before {@code quietUntilMs}. */
+    public ScrubCore(ScrubFacts facts, long intervalMs, long quietUntilMs, ScrubProgress stored) {
+        this.quietUntilMs = quietUntilMs;
         this.facts = facts;
         this.intervalMs = intervalMs;
         beganMs = stored.beganMs();
@@ -39,6 +42,9 @@ public final class ScrubCore {
 
     /** Empty if there is nothing to do now. */
     public Optional<ScrubStep> next(long nowMs, long wallMs) {
+        if (nowMs < quietUntilMs) {
+            return nextRepair(nowMs);
+        }
         advancePass(wallMs);
         Optional<ScrubStep> repair = pass == null || isTurnOfRepairs ? nextRepair(nowMs) : Optional.empty();
         isTurnOfRepairs = repair.isEmpty();
@@ -46,7 +52,13 @@ public final class ScrubCore {
             return repair;
         }
         current = pass;
-        return facts.others(pass.id()).flatMap(others -> pass.next(others, nowMs));
+        return facts.others(pass.id()).flatMap(others -> pass.next(others, facts.startOffset(pass.id()), nowMs));
+    }
+
+    /** A reader has met damage at this offset. That place comes first, and then the rest of its replica. */
+    public void suspect(PartitionId id, long offset) {
+        repairs.computeIfAbsent(id, absent -> new ScrubWalk(new ScrubProgress.Point(id, 0, false)))
+                .detourTo(offset);
     }
 
     private void advancePass(long wallMs) {
@@ -80,7 +92,7 @@ public final class ScrubCore {
                 repairs.remove(walk.id());
                 continue;
             }
-            Optional<ScrubStep> step = walk.next(others.get(), nowMs);
+            Optional<ScrubStep> step = walk.next(others.get(), facts.startOffset(walk.id()), nowMs);
             if (step.isPresent()) {
                 current = walk;
                 repairs.putLast(walk.id(), walk);

@@ -11,6 +11,9 @@ public interface ScrubFacts {
     /** The replicas that run in the directory. */
     Stream<PartitionId> replicas();
 
+    /** The first offset of the replica's files; 0 if it does not run. */
+    long startOffset(PartitionId id);
+
     /** Empty if the partition is deleted, or has no replica in the directory. */
     Optional<Others> others(PartitionId id);
 

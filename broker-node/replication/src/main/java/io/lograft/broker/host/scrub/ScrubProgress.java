@@ -32,8 +32,13 @@ public record ScrubProgress(long beganMs, long endedMs, Optional<Point> pass, Li
         }
     }
 
+    /** The first place that is known to be damaged, in each replica that has one. */
+    public List<Point> damaged() {
+        return repairs.stream().filter(Point::isDamaged).toList();
+    }
+
     public long damagedCount() {
-        return repairs.stream().filter(Point::isDamaged).count();
+        return damaged().size();
     }
 
     public List<String> lines() {

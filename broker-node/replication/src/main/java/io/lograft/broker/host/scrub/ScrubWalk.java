@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -15,7 +16,8 @@ import java.util.Set;
  * <ol>
  * <li>A patch from each live peer. That drops nothing, so it also heals replicas that are all damaged in different places.
  * <li>A refill, once an in-sync peer has verified its whole log, and if writes continue without this replica.
- * <li>A pause, after which it begins again. The replica continues to serve what is intact.
+ * <li>A pause, after which it begins again. The replica continues to serve what is intact. The pause ends early if the peers
+ *     change, or if the damaged records are deleted.
  * </ol>
  */
 final class ScrubWalk {
@@ -36,11 +38,19 @@ final class ScrubWalk {
         }
     }
 
+    /** All that could make another attempt end differently. */
+    private record Situation(ScrubFacts.Others others, boolean isPlaceDeleted) {}
+
     private final PartitionId id;
     private final Stretch own = new Stretch();
     private final Set<BrokerId> patchedFrom = new HashSet<>();
     private final Set<BrokerId> unsound = new HashSet<>();
     private final Map<BrokerId, Stretch> surveys = new HashMap<>();
+    /** Where it continues after a detour. */
+    private OptionalLong resumeOffset = OptionalLong.empty();
+    /** Null before the first step. */
+    private Situation situation;
+
     private boolean isDamaged;
     private boolean needsRemedy;
     private long pauseMs;
@@ -53,7 +63,12 @@ final class ScrubWalk {
     }
 
     /** Empty while it pauses. */
-    Optional<ScrubStep> next(ScrubFacts.Others others, long nowMs) {
+    Optional<ScrubStep> next(ScrubFacts.Others others, long startOffset, long nowMs) {
+        Situation now = new Situation(others, own.offset < startOffset);
+        if (!now.equals(situation)) {
+            situation = now;
+            dueMs = Long.MIN_VALUE;
+        }
         if (nowMs < dueMs) {
             return Optional.empty();
         }
@@ -81,8 +96,21 @@ final class ScrubWalk {
         return Optional.empty();
     }
 
+    /** Looks at this offset next, unless it is known to be damaged there or before. */
+    void detourTo(long offset) {
+        if (isDamaged && own.offset <= offset) {
+            return;
+        }
+        resumeOffset = OptionalLong.of(resumeOffset.orElse(own.offset));
+        own.offset = offset;
+        isDamaged = false;
+        dueMs = Long.MIN_VALUE;
+        forgetAttempts();
+    }
+
     void verified(long nextOffset, long logEndOffset) {
-        own.advance(nextOffset, logEndOffset);
+        own.advance(resumeOffset.orElse(nextOffset), logEndOffset);
+        resumeOffset = OptionalLong.empty();
         isDamaged = false;
         pauseMs = 0;
         forgetAttempts();
@@ -122,7 +150,7 @@ final class ScrubWalk {
     }
 
     boolean isOver() {
-        return !isDamaged && own.isOver();
+        return !isDamaged && resumeOffset.isEmpty() && own.isOver();
     }
 
     PartitionId id() {

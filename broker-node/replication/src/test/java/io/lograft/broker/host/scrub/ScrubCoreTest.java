@@ -19,8 +19,9 @@ final class ScrubCoreTest implements ScrubFacts {
 
     private List<PartitionId> replicas = List.of(FIRST);
     private Others others = new Others(List.of(PEER), List.of(PEER), 1);
-    private ScrubCore core = new ScrubCore(this, INTERVAL_MS, ScrubProgress.NONE);
+    private ScrubCore core = new ScrubCore(this, INTERVAL_MS, 0, ScrubProgress.NONE);
     private long nowMs = 1;
+    private long startOffset;
 
     @Test
     void aPassDoesNotChaseAGrowingLogAndTheNextWaitsForItsInterval() {
@@ -52,6 +53,62 @@ final class ScrubCoreTest implements ScrubFacts {
         replicas = List.of();
         assertThat(next()).isEmpty();
         assertThat(core.progress().damagedCount()).isZero();
+    }
+
+    @Test
+    void damageThatAReaderHasMetIsRepairedWhileThePassStillWaits() {
+        core = new ScrubCore(this, INTERVAL_MS, INTERVAL_MS, ScrubProgress.NONE);
+        assertThat(next()).isEmpty();
+
+        core.suspect(FIRST, 7);
+        assertThat(next()).contains(new ScrubStep.Verify(FIRST, 7));
+        core.damaged(7);
+        core.suspect(FIRST, 9);
+
+        assertThat(core.progress().damaged()).containsExactly(new ScrubProgress.Point(FIRST, 7, true));
+        assertThat(next()).contains(new ScrubStep.Patch(FIRST, 7, PEER));
+        assertThat(next()).contains(new ScrubStep.Verify(FIRST, 7));
+        core.verified(10, 10);
+        assertThat(next()).contains(new ScrubStep.Verify(FIRST, 0));
+    }
+
+    @Test
+    void damageThatStaysDoesNotHideAnEarlierPlaceThatAReaderMeets() {
+        pauseAtDamage();
+
+        core.suspect(FIRST, 2);
+
+        assertThat(next()).contains(new ScrubStep.Verify(FIRST, 2));
+        core.verified(4, 10);
+        assertThat(next()).contains(new ScrubStep.Verify(FIRST, 7));
+    }
+
+    @Test
+    void aPauseEndsWhenAPeerReturns() {
+        pauseAtDamage();
+
+        others = new Others(List.of(PEER), List.of(), 1);
+
+        assertThat(next()).contains(new ScrubStep.Verify(FIRST, 7));
+    }
+
+    @Test
+    void aPauseEndsWhenTheDamagedRecordsAreDeleted() {
+        pauseAtDamage();
+
+        startOffset = 7;
+        assertThat(next()).isEmpty();
+        startOffset = 8;
+
+        assertThat(next()).contains(new ScrubStep.Verify(FIRST, 7));
+    }
+
+    private void pauseAtDamage() {
+        others = new Others(List.of(), List.of(), 1);
+        next();
+        core.damaged(7);
+        assertThat(next()).isEmpty();
+        assertThat(next()).isEmpty();
     }
 
     @Test
@@ -103,12 +160,20 @@ final class ScrubCoreTest implements ScrubFacts {
 
     private void restart() {
         core = new ScrubCore(
-                this, INTERVAL_MS, ScrubProgress.parse(core.progress().lines()).orElseThrow());
+                this,
+                INTERVAL_MS,
+                0,
+                ScrubProgress.parse(core.progress().lines()).orElseThrow());
     }
 
     @Override
     public Stream<PartitionId> replicas() {
         return replicas.stream();
+    }
+
+    @Override
+    public long startOffset(PartitionId id) {
+        return startOffset;
     }
 
     @Override
