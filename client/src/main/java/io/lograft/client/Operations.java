@@ -86,8 +86,8 @@ public final class Operations {
             long heapUsedBytes,
             long heapMaxBytes) {}
 
-    /** A replica with damage that is not repaired yet. {@code offset} is the first that is known to be unreadable. */
-    public record DamagedReplica(TopicPartition partition, int brokerId, long offset) {}
+    /** A replica with damage that is not repaired yet. It cannot be read from {@code offset} to below {@code endOffset}. */
+    public record DamagedReplica(TopicPartition partition, int brokerId, long offset, long endOffset) {}
 
     /**
      * The load of all partitions that have a leader.
@@ -182,7 +182,10 @@ public final class Operations {
     public List<DamagedReplica> damagedReplicas() {
         return withoutPartitions().getDamagedReplicasList().stream()
                 .map(one -> new DamagedReplica(
-                        new TopicPartition(one.getTopic(), one.getPartition()), one.getBrokerId(), one.getOffset()))
+                        new TopicPartition(one.getTopic(), one.getPartition()),
+                        one.getBrokerId(),
+                        one.getOffset(),
+                        one.getEndOffset()))
                 .toList();
     }
 

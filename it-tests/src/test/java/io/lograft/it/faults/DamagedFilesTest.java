@@ -56,6 +56,8 @@ class DamagedFilesTest {
     @TempDir
     Path directory;
 
+    private final List<String> settings = new ArrayList<>(List.of(SMALL_SEGMENTS));
+
     @Test
     void damagedSideFilesNeverStopABroker() throws Exception {
         underLoad(() -> {
@@ -93,7 +95,8 @@ class DamagedFilesTest {
     }
 
     @Test
-    void damageThatIsReadWhileTheBrokerRunsIsReportedAndRefilled() throws Exception {
+    void withoutTheScrubDamageThatIsReadIsReportedAndRefilled() throws Exception {
+        settings.add("log.scrub.bytes.per.second=0");
         underLoad(() -> {
             awaitCheckpoints();
             List<String> reports = flipBitsUnderTheVictim();
@@ -233,7 +236,7 @@ class DamagedFilesTest {
 
     /** Something happens while records are written and read; afterwards all are there, the same on all brokers. */
     private void underLoad(Part part) throws Exception {
-        brokers.start(directory, SMALL_SEGMENTS);
+        brokers.start(directory, settings.toArray(String[]::new));
         ReplicaFiles files;
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
             TestTopic.create(cluster);

@@ -3,20 +3,23 @@ package io.lograft.it.faults;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.client.Consumer;
 import io.lograft.client.Lograft;
 import io.lograft.client.NewTopic;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
+import io.lograft.client.reassign.ReassignmentOptions;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.Operator;
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Locale;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -26,12 +29,15 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("storage")
 class ScrubRepairTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final List<String> RECORDS = List.of("first", "second", "third", "fourth");
 
     @RegisterExtension
     final ClusterProcesses brokers = new ClusterProcesses(3);
 
     @TempDir
     Path directory;
+
+    private final Operator operator = new Operator(brokers);
 
     @Test
     void replicasThatAreAllDamagedHealEachOther() throws Exception {
@@ -69,35 +75,70 @@ class ScrubRepairTest {
     }
 
     @Test
-    void damageThatAConsumerMeetsInTheLastCopyIsATroubleUntilItsRecordsAreDeleted() throws Exception {
-        brokers.start(directory);
-        Operator operator = new Operator(brokers);
-        operator.runs("topic create orders --partitions 1 --replicas 1");
-        Stream.of("first", "second", "third").forEach(line -> operator.pipes(line, "produce orders"));
-        int holder = brokers.ids().stream()
-                .filter(id -> Files.exists(segment(id)))
-                .findFirst()
-                .orElseThrow();
+    void aConsumerHasTwoReplicasRepairEachOtherInsteadOfGivingOneUp() throws Exception {
+        List<Integer> holders = startWithRecords(2);
+        brokers.stop(holders);
+        misspell(holders.getFirst(), "second");
+        misspell(holders.getLast(), "third");
+        brokers.restart(holders);
+        operator.awaitsHealth();
+
+        assertThat(operator.runs("consume orders --from-beginning --until-end").lines())
+                .isEqualTo(RECORDS);
+
+        assertThat(holders).noneMatch(id -> brokers.said(id).contains("this replica is lost"));
+        Eventually.holds(
+                PATIENCE,
+                "the repair",
+                () -> holders.stream().anyMatch(id -> brokers.said(id).contains("orders-0: the scrub has repaired")));
+        brokers.stop(brokers.ids());
+    }
+
+    @Test
+    void damageInTheLastCopyIsATroubleAndHoldsUpANewReplicaUntilItsRecordsAreDeleted() throws Exception {
+        int holder = startWithRecords(1).getFirst();
         brokers.stop(List.of(holder));
-        Files.writeString(
-                segment(holder), Files.readString(segment(holder), ISO_8859_1).replace("second", "sekond"), ISO_8859_1);
+        misspell(holder, "second");
         brokers.restart(List.of(holder));
         operator.awaitsHealth();
 
-        try (Lograft cluster = Lograft.connect(brokers.bootstrap());
-                Consumer consumer = cluster.consumer()) {
-            consumer.assign(consumer.partitionsOf("orders"));
-            consumer.seekToBeginning();
-            Eventually.holds(
-                    PATIENCE,
-                    "the first record is read",
-                    () -> !consumer.poll(Duration.ofMillis(200)).isEmpty());
-            operator.sees("cluster health", "1 replica is damaged.*orders-0 on broker " + holder + " at offset 1");
+        try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
+            cluster.admin()
+                    .reassignPartitions(
+                            Map.of(new TopicPartition("orders", 0), List.of(holder, holder % 3 + 1)),
+                            ReassignmentOptions.unlimited());
         }
+        operator.sees("cluster health", "1 replica is damaged.*orders-0 on broker " + holder + " at offset 1");
+        operator.sees("partition explain orders 0", "move the consumers to offset 2");
 
         operator.runs("topic delete-records orders --partition 0 --before 2");
+        try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
+            Eventually.holds(
+                    PATIENCE,
+                    "the new replica is in sync",
+                    () -> cluster.admin()
+                                    .describeTopic("orders")
+                                    .partitions()
+                                    .getFirst()
+                                    .isr()
+                                    .size()
+                            == 2);
+        }
         operator.awaitsHealth();
         brokers.stop(brokers.ids());
+    }
+
+    /** Writes a batch for each record, and returns the brokers that have them. */
+    private List<Integer> startWithRecords(int replicas) throws IOException {
+        brokers.start(directory);
+        operator.runs("topic create orders --partitions 1 --replicas " + replicas);
+        RECORDS.forEach(record -> operator.pipes(record, "produce orders"));
+        return brokers.ids().stream().filter(id -> Files.exists(segment(id))).toList();
+    }
+
+    private void misspell(int broker, String record) throws IOException {
+        String bytes = Files.readString(segment(broker), ISO_8859_1);
+        Files.writeString(segment(broker), bytes.replace(record, record.toUpperCase(Locale.ROOT)), ISO_8859_1);
     }
 
     private Path segment(int broker) {

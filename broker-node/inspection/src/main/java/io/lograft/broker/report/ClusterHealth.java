@@ -1,7 +1,6 @@
 package io.lograft.broker.report;
 
 import io.lograft.client.ClusterDescription;
-import io.lograft.client.Operations;
 import io.lograft.client.QuorumDescription;
 import io.lograft.model.Amount;
 import io.lograft.model.Problem;
@@ -74,7 +73,9 @@ public final class ClusterHealth {
                 cluster.offlinePartitions(), "offline", names.offline(), age.apply(Problem.OFFLINE) + cure, troubles);
         addPartitions(
                 cluster.belowMinimumPartitions(),
-                "below their minimum of in-sync replicas and refuse records",
+                cluster.belowMinimumPartitions() == 1
+                        ? "below its minimum of in-sync replicas and refuses records"
+                        : "below their minimum of in-sync replicas and refuse records",
                 names.belowMinimum(),
                 age.apply(Problem.BELOW_MINIMUM),
                 troubles);
@@ -85,18 +86,6 @@ public final class ClusterHealth {
                 age.apply(Problem.UNDER_REPLICATED),
                 troubles);
         return troubles;
-    }
-
-    /** One sentence for all damaged replicas; empty if there is none. */
-    static Optional<String> damage(List<Operations.DamagedReplica> damaged) {
-        List<String> places = damaged.stream()
-                .map(one -> one.partition() + " on broker " + one.brokerId() + " at offset " + one.offset())
-                .sorted()
-                .toList();
-        return places.isEmpty()
-                ? Optional.empty()
-                : Optional.of(Amount.present(places.size(), "replica") + " damaged, and not repaired yet ("
-                        + Amount.some(places) + ")");
     }
 
     /** A risk that may be intended, and so is no trouble. */

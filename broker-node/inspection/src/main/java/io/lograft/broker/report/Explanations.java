@@ -19,6 +19,7 @@ public record Explanations(Admin admin) {
     /** Compares two samples of a group, between which {@code passed} has gone by. */
     public List<Finding> ofGroup(GroupDescription before, GroupDescription now, Duration passed) {
         List<Finding> findings = new ArrayList<>(new TransactionInquiry(admin).aboutGroup(now, passed));
+        findings.addAll(DamageFindings.ask(admin).ofGroup(now));
         findings.addAll(GroupFindings.of(before, now, passed, starts(now)));
         return findings;
     }
@@ -41,9 +42,12 @@ public record Explanations(Admin admin) {
         Map<Integer, List<Finding>> ofBalance = BalanceFindings.ask(admin, cluster, topic.name())
                 .map(BalanceFindings::byPartition)
                 .orElse(Map.of());
+        DamageFindings damage = DamageFindings.ask(admin);
         Map<Integer, List<Finding>> byNumber = new LinkedHashMap<>();
         for (TopicDescription.Partition partition : partitions) {
-            List<Finding> findings = new ArrayList<>(PartitionFindings.of(topic, partition, cluster, fencing));
+            List<Finding> findings = new ArrayList<>(
+                    damage.ofPartition(new TopicPartition(topic.name(), partition.number()), partition.leader()));
+            findings.addAll(PartitionFindings.of(topic, partition, cluster, fencing));
             findings.addAll(ofBalance.getOrDefault(partition.number(), List.of()));
             findings.addAll(new TransactionInquiry(admin).aboutPartition(topic.name(), partition));
             findings.addAll(ofStorage.getOrDefault(partition.number(), List.of()));

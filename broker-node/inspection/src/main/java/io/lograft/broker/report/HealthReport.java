@@ -40,7 +40,7 @@ public record HealthReport(
                 quorum,
                 isHealthy ? Map.of() : ifAnswered(admin.operations()::problems).orElse(Map.of()),
                 ifAnswered(admin.storage()::statusOfBrokers),
-                ifAnswered(admin.operations()::damagedReplicas).orElse(List.of()));
+                DamageFindings.ask(admin).damaged());
     }
 
     /** A cluster in trouble may not answer all; its description says why. */
@@ -70,7 +70,7 @@ public record HealthReport(
 
     private List<String> withThoseOfBrokers(List<String> others, Instant now) {
         List<String> troubles = new ArrayList<>(others);
-        ClusterHealth.damage(damaged).ifPresent(troubles::add);
+        new DamageFindings(damaged).trouble().ifPresent(troubles::add);
         storage.ifPresent(status -> troubles.addAll(StorageFindings.troubles(status, now)));
         return troubles;
     }

@@ -3,7 +3,7 @@ package io.lograft.broker.log;
 import java.io.IOException;
 
 /**
- * A file differs from the bytes that were written and flushed, so that the replica is lost and has to be refilled from
+ * A file differs from the bytes that were written and flushed, so that the replica has to be repaired or refilled from
  * its peers.
  */
 public final class CorruptLogException extends IOException {

@@ -300,6 +300,11 @@ public final class PartitionLog {
         return LogReader.consistently(contents::view, view -> VerifiedRun.of(view, offset, bytesMax));
     }
 
+    /** Any thread. The offset at which reading can go on behind this damaged one. */
+    public long readableAfter(long damagedOffset) {
+        return DamageEnd.after(contents.view(), damagedOffset);
+    }
+
     /** Any thread. Empty unless the batch at this offset is damaged, and another replica's batches fit its place. */
     public Optional<LogPatch> planPatch(long offset, ByteBuffer offered) throws IOException {
         return LogReader.consistently(contents::view, view -> LogPatch.plan(view, offset, offered));

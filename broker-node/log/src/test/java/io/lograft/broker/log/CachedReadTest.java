@@ -149,6 +149,25 @@ final class CachedReadTest {
     }
 
     @Test
+    void theEndOfTheDamageIsFoundInABatchAndBehindAHeader() throws IOException {
+        LogHarness harness = LogHarness.created(store, NO_TAIL);
+        for (int batch = 0; batch < 4; batch++) {
+            harness.append(Batches.of(1_000, "a", "b", "c", "d", "e", "f"), 1, 1_000);
+        }
+        int sizeBytes = uncached(harness.log, 0, 1).length;
+
+        store.flipBit(SEGMENT, 2 * sizeBytes - 2, 0);
+        store.flipBit(SEGMENT, 4 * sizeBytes - 2, 0);
+        assertThat(harness.log.readableAfter(6)).isEqualTo(12);
+        assertThat(harness.log.readableAfter(18)).isEqualTo(24);
+
+        store.flipBit(SEGMENT, sizeBytes, 0);
+        assertThat(harness.log.readableAfter(6))
+                .as("no entry of the index follows")
+                .isEqualTo(24);
+    }
+
+    @Test
     void theScrubFindsDamageUnderCachedBatches() throws IOException {
         PartitionLog log = logOf(store, "a", "b");
         byte[] sound = read(log, 0, ALL);

@@ -14,6 +14,7 @@ import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
+import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.ReplicationServiceGrpc;
 import io.lograft.proto.v1.VerifyReplicaRequest;
 import io.lograft.proto.v1.VerifyReplicaResponse;
@@ -21,7 +22,9 @@ import io.lograft.wire.WireBytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -47,10 +50,17 @@ public final class DirectoryScrub {
     private final AtomicLong verifiedBytes = new AtomicLong();
     private final AtomicLong findings = new AtomicLong();
     private final AtomicLong patches = new AtomicLong();
+    /** Where readers have met damage. The core learns of it between two steps. */
+    private final Map<PartitionId, Long> suspects = new TreeMap<>();
+
     private volatile ScrubProgress progress = ScrubProgress.NONE;
     private volatile boolean isStopped;
 
     private ScrubCore core;
+    /** Numbers the pauses, so that the timer of one that was ended early does nothing. */
+    private long pauseCount;
+
+    private boolean isPausing;
     private ScrubProgress stored;
     private long storedMs;
     private CompletableFuture<Void> storing = CompletableFuture.completedFuture(null);
@@ -83,8 +93,26 @@ public final class DirectoryScrub {
         isStopped = true;
     }
 
+    /** A reader waits at damage at this offset, so the present pause ends. Any thread. */
+    void suspect(PartitionId id, long offset) {
+        onThread(() -> {
+            suspects.put(id, offset);
+            if (isPausing) {
+                continueAfter(0);
+            }
+        });
+    }
+
     private void continueAfter(long pauseMs) {
-        broker.loop().execute(() -> broker.loop().schedule(pauseMs, () -> onThread(this::step)));
+        long number = ++pauseCount;
+        isPausing = true;
+        Runnable next = () -> {
+            if (number == pauseCount) {
+                isPausing = false;
+                step();
+            }
+        };
+        broker.loop().execute(() -> broker.loop().schedule(pauseMs, () -> onThread(next)));
     }
 
     private void onThread(Runnable task) {
@@ -136,22 +164,18 @@ public final class DirectoryScrub {
                             pause(answer.getSizeBytes());
                         },
                         () -> core.surveyFailed(survey.peer()));
-            case ScrubStep.Refill refill -> verify(replica, refill.offset()).ifPresent(replica::readFailed);
+            case ScrubStep.Refill refill -> verify(replica, refill.offset()).ifPresent(replica::giveUp);
         }
     }
 
     private Optional<ScrubStep> next() {
-        for (PartitionRuntime replica : host.replicas().replicas()) {
-            replica.takeDamageMet()
-                    .ifPresent(damage -> core.suspect(
-                            replica.id(),
-                            Math.max(damage.offset(), replica.log().logStartOffset())));
-        }
+        suspects.forEach(core::suspect);
+        suspects.clear();
         return core.next(clock.nowMs(), clock.wallMs());
     }
 
-    /** Brokers of older versions cannot help with a repair. */
-    private boolean isAllowed() {
+    /** Brokers of older versions cannot help with a repair. Any thread. */
+    boolean isAllowed() {
         ClusterImage image = broker.controller().image();
         return image.metadataVersion() >= MetadataVersion.BROKER_HEALTH
                 && image.broker(broker.controller().registration().id())
@@ -188,7 +212,7 @@ public final class DirectoryScrub {
     }
 
     private void found(PartitionRuntime replica, long offset, IOException damage) {
-        if (core.damaged(offset)) {
+        if (core.damaged(offset, replica.log().readableAfter(offset))) {
             findings.incrementAndGet();
             LOG.error("{}: the scrub has found damage in {}: {}", replica.name(), this, DiskFault.inWords(damage));
         }

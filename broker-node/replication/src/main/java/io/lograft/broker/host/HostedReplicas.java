@@ -66,6 +66,7 @@ public final class HostedReplicas implements ReplicaKeeper {
 
     private final Queue<Renames.Step> dueSteps = new ArrayDeque<>();
     private boolean isTakingSteps;
+    private volatile Repairs repairs = (directory, id, offset) -> false;
 
     /** Later changes of the metadata are left to the next start. */
     private volatile boolean isStopping;
@@ -153,6 +154,17 @@ public final class HostedReplicas implements ReplicaKeeper {
         hosts.usable().forEach(host -> host.replicas().setAsideLogs().drop(partition));
     }
 
+    /** Repairs the damage that readers meet, in place. */
+    public interface Repairs {
+        /** Returns false if the replica must not wait for a repair. Called on the metadata loop. */
+        boolean offer(DirectoryId directory, PartitionId id, long offset);
+    }
+
+    /** To be called before the first replica runs. */
+    public void repairBy(Repairs scrubs) {
+        repairs = scrubs;
+    }
+
     /** Takes the failures that the replicas of a directory meet. Any thread. */
     public Ports.StorageFailures failuresOf(DirectoryId directory) {
         return new Ports.StorageFailures() {
@@ -164,6 +176,20 @@ public final class HostedReplicas implements ReplicaKeeper {
             @Override
             public void damaged(PartitionId id, TopicPartition name, IOException damage) {
                 loop.execute(() -> on(name, damageOf(id, damage)));
+            }
+
+            @Override
+            public void readFailed(PartitionId id, TopicPartition name, IOException failure) {
+                // Damage without an offset is in an index, which no other replica can repair.
+                if (!(failure instanceof CorruptLogException damage) || damage.offset() < 0) {
+                    report(id, name, failure);
+                    return;
+                }
+                loop.execute(() -> {
+                    if (!repairs.offer(directory, id, damage.offset())) {
+                        on(name, damageOf(id, damage));
+                    }
+                });
             }
         };
     }

@@ -1,8 +1,10 @@
 package io.lograft.broker.host;
 
 import io.lograft.broker.cluster.ControllerLink;
+import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.ThreadSource;
+import io.lograft.broker.host.scrub.RepairChances;
 import io.lograft.broker.host.scrub.ScrubConfig;
 import io.lograft.broker.host.scrub.ScrubProgress;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
@@ -14,8 +16,8 @@ import io.lograft.proto.v1.VerifyReplicaRequest;
 import io.lograft.proto.v1.VerifyReplicaResponse;
 import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.WireBytes;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,36 +30,54 @@ public final class Scrubs {
     public record Surroundings(ControllerLink controller, EventLoop loop, DirectoryHosts hosts, PeerCalls peers) {}
 
     private final DirectoryHosts hosts;
-    private final List<DirectoryScrub> scrubs = new ArrayList<>();
+    private final Clock clock;
+    /** Owned by the metadata loop. */
+    private final RepairChances chances = new RepairChances();
+
+    private final Map<DirectoryId, DirectoryScrub> scrubs = new LinkedHashMap<>();
     private final Map<DirectoryId, ReplicaVerifier> verifiers = new HashMap<>();
 
     public Scrubs(Surroundings broker, ThreadSource threads, ScrubConfig config) {
         hosts = broker.hosts();
+        clock = broker.loop().clock();
         for (DirectoryHosts.Host host : hosts.all()) {
             Executor thread = threads.workers("scrub", 1);
             verifiers.put(host.id(), new ReplicaVerifier(thread));
             if (config.bytesPerSecond() > 0) {
-                scrubs.add(new DirectoryScrub(broker, host, thread, config));
+                scrubs.put(host.id(), new DirectoryScrub(broker, host, thread, config));
             }
         }
     }
 
     public void start() {
-        scrubs.forEach(DirectoryScrub::start);
+        scrubs.values().forEach(DirectoryScrub::start);
     }
 
     public void stop() {
-        scrubs.forEach(DirectoryScrub::stop);
+        scrubs.values().forEach(DirectoryScrub::stop);
     }
 
     /** Empty if the scrub is turned off. */
     public List<DirectoryScrub> all() {
-        return List.copyOf(scrubs);
+        return List.copyOf(scrubs.values());
+    }
+
+    /** As {@link HostedReplicas.Repairs#offer}. */
+    public boolean offer(DirectoryId directory, PartitionId id, long offset) {
+        DirectoryScrub scrub = scrubs.get(directory);
+        if (scrub == null || !scrub.isRunning() || !scrub.isAllowed()) {
+            return false;
+        }
+        RepairChances.Chance chance = chances.readFailed(id, offset, clock.nowMs());
+        if (chance == RepairChances.Chance.BEGINS) {
+            scrub.suspect(id, offset);
+        }
+        return chance != RepairChances.Chance.IS_OVER;
     }
 
     /** The damage that is not repaired yet. A failed directory is reported as a whole, so its replicas are left out. */
     public List<ScrubProgress.Point> damaged() {
-        return scrubs.stream()
+        return scrubs.values().stream()
                 .filter(DirectoryScrub::isRunning)
                 .flatMap(scrub -> scrub.progress().damaged().stream())
                 .toList();

@@ -158,6 +158,7 @@ public final class ClusterMember {
                 environment.threads(),
                 settings.upkeep().scrub());
         followers.verifyBy(scrubs::verify);
+        replicas.repairBy(scrubs::offer);
         ReplicaFeed feed = new ReplicaFeed(self, replicas, settings.defaults());
         startup = new BrokerStartup(session, loop, new BrokerStartup.Parts(hosts, replicas, feed, leaders), readiness);
         relay.joined(startup);

@@ -160,6 +160,7 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
                                 .setPartition(place.id().partition())
                                 .setBrokerId(state.self().value())
                                 .setOffset(place.offset())
+                                .setEndOffset(place.damageEnd())
                                 .build()))
                 .limit(DAMAGED_REPLICAS_MAX)
                 .toList();

@@ -57,8 +57,8 @@ public final class ScrubCore {
 
     /** A reader has met damage at this offset. That place comes first, and then the rest of its replica. */
     public void suspect(PartitionId id, long offset) {
-        repairs.computeIfAbsent(id, absent -> new ScrubWalk(new ScrubProgress.Point(id, 0, false)))
-                .detourTo(offset);
+        repairs.computeIfAbsent(id, absent -> new ScrubWalk(ScrubProgress.Point.start(id)))
+                .detourTo(Math.max(offset, facts.startOffset(id)));
     }
 
     private void advancePass(long wallMs) {
@@ -78,7 +78,7 @@ public final class ScrubCore {
     private void continueWith(Stream<PartitionId> left, long wallMs) {
         pass = left.filter(id -> !repairs.containsKey(id))
                 .min(Comparator.naturalOrder())
-                .map(id -> new ScrubWalk(new ScrubProgress.Point(id, 0, false)))
+                .map(id -> new ScrubWalk(ScrubProgress.Point.start(id)))
                 .orElse(null);
         if (pass == null) {
             endedMs = wallMs;
@@ -109,10 +109,10 @@ public final class ScrubCore {
         current.verified(nextOffset, logEndOffset);
     }
 
-    /** The replica here is damaged at this offset. Returns true if that is news. */
-    public boolean damaged(long offset) {
+    /** The replica here is damaged from this offset to below the end. Returns true if that is news. */
+    public boolean damaged(long offset, long end) {
         repairs.put(current.id(), current);
-        return current.damaged(offset);
+        return current.damaged(offset, end);
     }
 
     /** The replica here cannot be read now, which says nothing about its files. */

@@ -18,17 +18,25 @@ import java.util.stream.Stream;
 public record ScrubProgress(long beganMs, long endedMs, Optional<Point> pass, List<Point> repairs) {
     public static final ScrubProgress NONE = new ScrubProgress(0, 0, Optional.empty(), List.of());
 
-    /** An offset of a replica, and whether it is known to be damaged. */
-    public record Point(PartitionId id, long offset, boolean isDamaged) {
+    /** An offset of a replica. It is known to be damaged if {@code damageEnd}, where it can be read again, lies above. */
+    public record Point(PartitionId id, long offset, long damageEnd) {
+        static Point start(PartitionId id) {
+            return new Point(id, 0, 0);
+        }
+
+        public boolean isDamaged() {
+            return damageEnd > offset;
+        }
+
         private String line(String kind) {
-            return kind + " " + id.topic() + " " + id.partition() + " " + offset + " " + isDamaged;
+            return kind + " " + id.topic() + " " + id.partition() + " " + offset + " " + damageEnd;
         }
 
         private static Point parse(String[] fields) {
             return new Point(
                     new PartitionId(TopicId.parse(fields[1]), Integer.parseInt(fields[2])),
                     Long.parseLong(fields[3]),
-                    Boolean.parseBoolean(fields[4]));
+                    Long.parseLong(fields[4]));
         }
     }
 

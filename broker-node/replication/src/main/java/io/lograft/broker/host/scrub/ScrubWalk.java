@@ -52,6 +52,7 @@ final class ScrubWalk {
     private Situation situation;
 
     private boolean isDamaged;
+    private long damageEnd;
     private boolean needsRemedy;
     private long pauseMs;
     private long dueMs = Long.MIN_VALUE;
@@ -60,6 +61,7 @@ final class ScrubWalk {
         id = point.id();
         own.offset = point.offset();
         isDamaged = point.isDamaged();
+        damageEnd = point.damageEnd();
     }
 
     /** Empty while it pauses. */
@@ -96,15 +98,15 @@ final class ScrubWalk {
         return Optional.empty();
     }
 
-    /** Looks at this offset next, unless it is known to be damaged there or before. */
+    /** Looks at this offset next, and then continues where it was. */
     void detourTo(long offset) {
-        if (isDamaged && own.offset <= offset) {
+        dueMs = Long.MIN_VALUE;
+        if (isDamaged && own.offset <= offset && offset < damageEnd) {
             return;
         }
         resumeOffset = OptionalLong.of(resumeOffset.orElse(own.offset));
         own.offset = offset;
         isDamaged = false;
-        dueMs = Long.MIN_VALUE;
         forgetAttempts();
     }
 
@@ -117,12 +119,13 @@ final class ScrubWalk {
     }
 
     /** True if the damage is news. */
-    boolean damaged(long offset) {
+    boolean damaged(long offset, long end) {
         boolean isNews = !isDamaged || offset != own.offset;
         if (isNews) {
             forgetAttempts();
         }
         own.offset = offset;
+        damageEnd = end;
         isDamaged = true;
         needsRemedy = true;
         return isNews;
@@ -158,6 +161,6 @@ final class ScrubWalk {
     }
 
     ScrubProgress.Point point() {
-        return new ScrubProgress.Point(id, own.offset, isDamaged);
+        return new ScrubProgress.Point(id, own.offset, isDamaged ? damageEnd : 0);
     }
 }

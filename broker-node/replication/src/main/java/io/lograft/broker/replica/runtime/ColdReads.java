@@ -18,11 +18,15 @@ import java.util.function.IntPredicate;
  * so the batches are sent only if its reasons for the push still hold. Owned by: partition loop.
  */
 final class ColdReads {
+    private static final long RETRY_MS = 1_000;
+
     private final ReplicaContext partition;
     private final PartitionLog log;
     private final IntPredicate leadsIn;
     /** The followers with a read under way, each with its newest push. That is a later one if it has followed again. */
     private final Map<BrokerId, ReplicaEffect.AppendTo> newest = new HashMap<>();
+    /** The followers that wait for a retry, each with its last push. */
+    private final Map<BrokerId, ReplicaEffect.AppendTo> failedPushes = new HashMap<>();
 
     /** A push, with how far compaction had removed tombstones and markers when the replica decided on it. */
     private record Push(ReplicaEffect.AppendTo append, long tombstonesGoneBelow, long markersGoneBelow) {}
@@ -79,16 +83,29 @@ final class ColdReads {
 
     private void failed(ReplicaEffect.AppendTo append, IOException failed) {
         if (Ports.StorageFailures.isOfOneReplica(failed)) {
-            // The follower waits until another replica leads, or this one is refilled.
-            partition.report(failed);
+            partition.readFailed(failed);
             notSent(append);
+            // Unless another replica takes over, the place may be repaired or deleted by then.
+            if (failedPushes.put(append.follower(), append) == null) {
+                partition.loop().schedule(RETRY_MS, () -> retry(failedPushes.remove(append.follower())));
+            }
         } else {
             partition.storageFailed(failed);
         }
     }
 
+    private void retry(ReplicaEffect.AppendTo append) {
+        if (leadsIn.test(append.leaderEpoch())) {
+            resume(append);
+        }
+    }
+
     private void decideAgain(ReplicaEffect.AppendTo append) {
         notSent(append);
+        resume(append);
+    }
+
+    private void resume(ReplicaEffect.AppendTo append) {
         partition.on(new ReplicaEvent.FollowerStreamReady(append.follower(), append.streamId()));
     }
 

@@ -2,7 +2,6 @@ package io.lograft.broker.replica.runtime;
 
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.log.CorruptLogException;
 import io.lograft.broker.log.LogRead;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.metrics.Traffic;
@@ -30,7 +29,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -65,7 +63,6 @@ public final class PartitionRuntime {
     private final FollowerReaders followerReaders;
     private final Traffic traffic = new Traffic();
     private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
-    private final AtomicReference<CorruptLogException> damageMet = new AtomicReference<>();
     /** Completes once the replica has stopped and no other thread writes to its files. */
     private final CompletableFuture<Void> idle = new CompletableFuture<>();
 
@@ -508,17 +505,16 @@ public final class PartitionRuntime {
 
     /** A reader could not read; what a damaged log means for the replica is seen to. Any thread. */
     public void readFailed(IOException failed) {
-        if (failed instanceof CorruptLogException damage) {
-            damageMet.set(damage);
-        }
         if (Ports.StorageFailures.isOfOneReplica(failed)) {
-            context.report(failed);
+            context.readFailed(failed);
         }
     }
 
-    /** The last damage that a reader has met since the former call. Any thread. */
-    public Optional<CorruptLogException> takeDamageMet() {
-        return Optional.ofNullable(damageMet.getAndSet(null));
+    /** The log has damage that cannot be repaired in place, so the replica is refilled if it can be spared. Any thread. */
+    public void giveUp(IOException damage) {
+        if (Ports.StorageFailures.isOfOneReplica(damage)) {
+            context.report(damage);
+        }
     }
 
     /** True if the disk has just had no room for what the present leader has sent. Any thread. */

@@ -73,6 +73,11 @@ public record Ports(
             }
         }
 
+        /** The same for a read that is repeated later. */
+        default void readFailed(PartitionId partition, TopicPartition name, IOException failure) {
+            report(partition, name, failure);
+        }
+
         /** True where the other replicas of the directory go on. */
         static boolean isOfOneReplica(IOException failure) {
             return failure instanceof CorruptLogException || DiskFault.of(failure) == DiskFault.FILE;

@@ -55,6 +55,11 @@ record ReplicaContext(
         ports.failures().report(id, name, failed);
     }
 
+    /** The same for a read that is repeated later, so that the damage may be repaired in place first. Any thread. */
+    void readFailed(IOException failed) {
+        ports.failures().readFailed(id, name, failed);
+    }
+
     /** Reports, and stops the replica. A corrupt log goes on with its readable part until it is given up. */
     void storageFailed(IOException failed) {
         report(failed);

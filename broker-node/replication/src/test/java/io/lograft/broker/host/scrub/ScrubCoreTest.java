@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The order of the scrub's steps, and when it gives a replica up. */
 final class ScrubCoreTest implements ScrubFacts {
@@ -42,7 +44,7 @@ final class ScrubCoreTest implements ScrubFacts {
         replicas = List.of(FIRST, SECOND);
         others = new Others(List.of(), List.of(), 1);
         next();
-        core.damaged(7);
+        core.damaged(7, 8);
         assertThat(next()).contains(new ScrubStep.Verify(SECOND, 0));
         core.verified(3, 10);
 
@@ -62,24 +64,25 @@ final class ScrubCoreTest implements ScrubFacts {
 
         core.suspect(FIRST, 7);
         assertThat(next()).contains(new ScrubStep.Verify(FIRST, 7));
-        core.damaged(7);
-        core.suspect(FIRST, 9);
+        core.damaged(7, 8);
+        core.suspect(FIRST, 7);
 
-        assertThat(core.progress().damaged()).containsExactly(new ScrubProgress.Point(FIRST, 7, true));
+        assertThat(core.progress().damaged()).containsExactly(new ScrubProgress.Point(FIRST, 7, 8));
         assertThat(next()).contains(new ScrubStep.Patch(FIRST, 7, PEER));
         assertThat(next()).contains(new ScrubStep.Verify(FIRST, 7));
         core.verified(10, 10);
         assertThat(next()).contains(new ScrubStep.Verify(FIRST, 0));
     }
 
-    @Test
-    void damageThatStaysDoesNotHideAnEarlierPlaceThatAReaderMeets() {
+    @ParameterizedTest
+    @ValueSource(longs = {2, 8})
+    void damageThatStaysDoesNotHideAnotherPlaceThatAReaderMeets(long offset) {
         pauseAtDamage();
 
-        core.suspect(FIRST, 2);
+        core.suspect(FIRST, offset);
 
-        assertThat(next()).contains(new ScrubStep.Verify(FIRST, 2));
-        core.verified(4, 10);
+        assertThat(next()).contains(new ScrubStep.Verify(FIRST, offset));
+        core.verified(offset + 2, 10);
         assertThat(next()).contains(new ScrubStep.Verify(FIRST, 7));
     }
 
@@ -106,7 +109,7 @@ final class ScrubCoreTest implements ScrubFacts {
     private void pauseAtDamage() {
         others = new Others(List.of(), List.of(), 1);
         next();
-        core.damaged(7);
+        core.damaged(7, 8);
         assertThat(next()).isEmpty();
         assertThat(next()).isEmpty();
     }
@@ -145,10 +148,10 @@ final class ScrubCoreTest implements ScrubFacts {
 
     private void surveyHalf() {
         next();
-        assertThat(core.damaged(7)).isTrue();
+        assertThat(core.damaged(7, 8)).isTrue();
         assertThat(next()).contains(new ScrubStep.Patch(FIRST, 7, PEER));
         assertThat(next()).contains(new ScrubStep.Verify(FIRST, 7));
-        assertThat(core.damaged(7)).isFalse();
+        assertThat(core.damaged(7, 8)).isFalse();
         assertThat(next()).contains(new ScrubStep.Survey(FIRST, 0, PEER));
         core.surveyed(PEER, 5, 10);
         assertThat(next()).contains(new ScrubStep.Survey(FIRST, 5, PEER));

@@ -1,0 +1,64 @@
+package io.lograft.broker.report;
+
+import io.lograft.client.Admin;
+import io.lograft.client.Operations.DamagedReplica;
+import io.lograft.client.group.GroupDescription;
+import io.lograft.model.Amount;
+import io.lograft.model.TopicPartition;
+import java.util.List;
+import java.util.Optional;
+
+/** Names the damage that is not repaired yet, for the cluster, a partition or a group. Pure, but for {@link #ask}. */
+record DamageFindings(List<DamagedReplica> damaged) {
+    private static final String START_PEERS = "start the brokers of its other replicas";
+
+    static DamageFindings ask(Admin admin) {
+        return new DamageFindings(
+                HealthReport.ifAnswered(admin.operations()::damagedReplicas).orElse(List.of()));
+    }
+
+    /** One sentence for all replicas; empty if none is damaged. */
+    Optional<String> trouble() {
+        List<String> places = damaged.stream()
+                .map(one -> one.partition() + " on " + place(one))
+                .sorted()
+                .toList();
+        return places.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Amount.present(places.size(), "replica") + " damaged, and not repaired yet ("
+                        + Amount.some(places) + ")");
+    }
+
+    List<Finding> ofPartition(TopicPartition partition, int leader) {
+        return damaged.stream()
+                .filter(one -> one.partition().equals(partition))
+                .map(one -> one.brokerId() == leader
+                        ? new Finding(
+                                "is damaged at its leader, " + place(one)
+                                        + ", so consumers and new replicas wait there",
+                                START_PEERS + "; if none has these records, move the consumers to offset "
+                                        + one.endOffset())
+                        : new Finding("has a damaged replica on " + place(one), START_PEERS))
+                .toList();
+    }
+
+    /** The damage that the group has yet to pass. */
+    List<Finding> ofGroup(GroupDescription group) {
+        return damaged.stream()
+                .filter(one -> group.partitions().stream()
+                        .anyMatch(read -> read.topicPartition().equals(one.partition())
+                                && read.committed().orElse(0) < one.endOffset()))
+                .map(one -> new Finding(
+                        "has yet to pass damage in " + one.partition() + " on " + place(one),
+                        "lograft partition explain " + one.partition().topic() + " "
+                                + one.partition().partition(),
+                        List.of(one.partition())))
+                .toList();
+    }
+
+    private static String place(DamagedReplica one) {
+        long last = one.endOffset() - 1;
+        return "broker " + one.brokerId()
+                + (last == one.offset() ? " at offset " + last : " at offsets " + one.offset() + " to " + last);
+    }
+}

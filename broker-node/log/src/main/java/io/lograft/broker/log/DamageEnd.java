@@ -1,0 +1,43 @@
+package io.lograft.broker.log;
+
+import java.io.IOException;
+
+/**
+ * Finds the offset at which reading can go on behind a damaged one. Operators skip or delete the records before it, so the
+ * answer may be too low, but never leaves out a batch that can be read. Stateless.
+ */
+final class DamageEnd {
+    private static final int STEPS_MAX = 1_000;
+
+    private DamageEnd() {}
+
+    static long after(LogView view, long damaged) {
+        long next = damaged + 1;
+        try {
+            for (int step = 0;
+                    step < STEPS_MAX && VerifiedRun.of(view, next, 1).damage().isPresent();
+                    step++) {
+                next = nextPlace(view.segment(view.segmentOf(next)), next);
+            }
+            return next;
+        } catch (IOException unreadable) {
+            // The file cannot tell where its damage ends.
+            return next;
+        }
+    }
+
+    /** The next batch; or behind a damaged header, the next entry of the index. */
+    private static long nextPlace(SegmentView segment, long offset) throws IOException {
+        int entry = segment.offsets().floor(offset - segment.baseOffset()) + 1;
+        long indexed = entry < segment.offsets().count()
+                ? segment.baseOffset() + segment.offsets().key(entry)
+                : segment.nextOffset();
+        long place;
+        try {
+            place = Math.min(indexed, segment.seek(offset).header().nextOffset());
+        } catch (CorruptLogException header) {
+            place = indexed;
+        }
+        return Math.clamp(place, offset + 1, segment.nextOffset());
+    }
+}
