@@ -8,13 +8,9 @@ import io.lograft.broker.log.io.Deletion;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Tracks how far a log is compacted, and swaps compacted segments in. Owned by the partition loop. */
 final class CompactionLedger {
-    private static final Logger LOG = LoggerFactory.getLogger(CompactionLedger.class);
-
     private final PartitionFiles files;
     private CompactionCheckpoint checkpoint;
     private long nextHorizonMs;
@@ -26,13 +22,8 @@ final class CompactionLedger {
     /** With a damaged or deleted checkpoint, any tombstone below the log end is taken to be gone. */
     CompactionLedger(PartitionFiles files, long logEndOffset) throws IOException {
         this.files = files;
-        this.checkpoint = files.readCompaction().orElseGet(() -> {
-            LOG.warn(
-                    "the compaction checkpoint of {} is damaged or missing, so any tombstone below offset {} may be gone",
-                    files.directory(),
-                    logEndOffset);
-            return CompactionCheckpoint.NOTHING.withTombstonesGoneBelow(logEndOffset);
-        });
+        this.checkpoint =
+                files.readCompaction().orElse(CompactionCheckpoint.NOTHING.withTombstonesGoneBelow(logEndOffset));
         // Compacted logs of the first version do not say it: the next run finds out.
         this.nextHorizonMs = checkpoint.cleanedTo() == 0 ? Long.MAX_VALUE : files.readTombstoneHorizon();
     }
