@@ -331,7 +331,7 @@ class PlantedTroublesTest {
         operator.runs("topic alter loose -c min.insync.replicas=1");
         brokers.kill(List.of(3));
         operator.sees("partition explain pair:0", "(?s)refuses records with acks=all.*broker 3, which has been fenced");
-        operator.sees("cluster health", "refuse records \\(pair-0\\) for \\d+ s");
+        operator.sees("cluster health", "refuses records \\(pair-0\\) for \\d+ s");
         assertThat(operator.runs("topic describe --below-minimum"))
                 .contains("topic pair", "below-minimum")
                 .doesNotContain("orders");
