@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Attributes;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
@@ -28,11 +29,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -116,7 +119,8 @@ final class FleetTest {
         IntStream.range(0, count).forEach(client);
         Eventually.holds(
                 Duration.ofMinutes(2),
-                "the " + kind + " are served",
+                () -> "all " + count + " " + kind + " are served, not only " + served + ". The channels are "
+                        + channelStates(),
                 () -> served.get() >= count || !failures.isEmpty());
         long seconds = Duration.ofNanos(System.nanoTime() - beganNs).toSeconds();
         long heap = broker.liveHeapBytes(1);
@@ -126,10 +130,20 @@ final class FleetTest {
         assertThat(failures.peek()).isNull();
     }
 
+    private Map<ConnectivityState, Long> channelStates() {
+        return channels.stream()
+                .collect(Collectors.groupingBy(channel -> channel.getState(false), Collectors.counting()));
+    }
+
     /** Publishes one record as the packages do, and stays connected. */
     private void publish(String topic, int number) {
         connect()
-                .publishBatch(counting(response -> response.getFailedCount() == 0))
+                .publishBatch(counting(response -> {
+                    if (response.getFailedCount() > 0) {
+                        failures.add(new AssertionError("publisher " + number + " has got " + response));
+                    }
+                    return true;
+                }))
                 .onNext(PublishBatchRequest.newBuilder()
                         .setProducerName("web-" + number)
                         .setFirstSequence(NamedProducerId.TEMPORARY_FROM)
