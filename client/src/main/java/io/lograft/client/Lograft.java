@@ -92,6 +92,15 @@ public final class Lograft implements AutoCloseable {
                 new Session(session, Credentials.none().withHeader(name, value).forChannels()));
     }
 
+    /**
+     * Returns once a broker has described the cluster, and at once after that. Use it before a producer whose block timeout is
+     * too short for a first connection. Throws {@link LograftException} if no broker answers within the request timeout.
+     */
+    public void awaitMetadata() {
+        checkOpen();
+        new OffsetQuestions(session, options.requestTimeout().toMillis()).awaitFirstView();
+    }
+
     /** A producer with the safe defaults: idempotent, acks from all in-sync replicas. */
     public Producer producer() {
         return producer(ProducerOptions.defaults());

@@ -139,4 +139,17 @@ final class OffsetQuestions {
         });
         return found;
     }
+
+    /** Throws if no broker has ever answered, and none does in time. */
+    void awaitFirstView() {
+        if (session.metadata().view().isEmpty()) {
+            Calls.Reply<ClusterView> reply = session.metadata()
+                    .await(view -> !view.isEmpty(), requestTimeoutMs)
+                    .join();
+            if (reply.failure() != null) {
+                throw new LograftException(
+                        reply.failure().code(), reply.failure().message());
+            }
+        }
+    }
 }

@@ -1,16 +1,18 @@
 package io.lograft.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.client.fake.FakeCluster;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A client that is closed right after it was connected has nothing to say. */
+/** The first and the last moments of a client. */
 @Timeout(60)
 class ConnectAndCloseTest {
     private static final int ROUNDS = 60;
@@ -27,6 +29,34 @@ class ConnectAndCloseTest {
                         cluster.producer().close();
                     }
                 }
+            }
+        }
+    }
+
+    @Test
+    void afterTheFirstMetadataAProducerNeedsNoBlockTimeout() {
+        try (FakeCluster fake = new FakeCluster(1)) {
+            fake.createTopic("orders", 1);
+            try (Lograft cluster = Lograft.connect(fake.bootstrap())) {
+                cluster.awaitMetadata();
+
+                Producer producer = cluster.producer(
+                        ProducerOptions.builder().blockTimeout(Duration.ZERO).build());
+                assertThat(producer.send(ProducerRecord.of("orders", "first"))
+                                .join()
+                                .offset())
+                        .isZero();
+            }
+        }
+    }
+
+    @Test
+    void awaitingMetadataFailsIfNoBrokerAnswers() {
+        try (FakeCluster fake = new FakeCluster(1)) {
+            LograftOptions options = LograftOptions.of(fake.bootstrap()).withRequestTimeout(Duration.ofMillis(200));
+            fake.kill(1);
+            try (Lograft cluster = Lograft.connect(options)) {
+                assertThatThrownBy(cluster::awaitMetadata).isInstanceOf(LograftException.class);
             }
         }
     }

@@ -35,7 +35,9 @@ import java.util.stream.IntStream;
 final class SdkGateway implements RecordGateway {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(30);
+    /** Short, to refuse a missing topic soon. A busy broker may need longer to connect to itself, so writers await that first. */
     private static final Duration BLOCK_TIMEOUT = Duration.ofSeconds(2);
+
     private static final long PREFETCH_BYTES = 1 << 20;
     private static final long ARRIVAL_MS_MAX = 5_000;
     private static final long POLL_MS_MAX = 200;
@@ -84,10 +86,12 @@ final class SdkGateway implements RecordGateway {
     public RecordWriter writer(String producerName, Optional<Identity> user) {
         checkOpen();
         if (producerName.isEmpty()) {
+            connection.value().cluster().awaitMetadata();
             return StreamWriter.plain(streamBytes, connection.value().streams());
         }
         SharedUserClients.Lease lease = clientOf(user);
         try {
+            lease.cluster().awaitMetadata();
             return StreamWriter.named(
                     new StreamBytes(STREAM_BYTES_MAX),
                     lease.cluster().namedProducer(producerName, NAMED_OPTIONS),
@@ -133,6 +137,7 @@ final class SdkGateway implements RecordGateway {
     @Override
     public Written write(ProducerRecord record) {
         checkOpen();
+        connection.value().cluster().awaitMetadata();
         try {
             RecordMetadata written = connection.value().producer().send(record).join();
             return new Written(written.partition(), written.offset(), written.timestampMs(), written.isDuplicate());
