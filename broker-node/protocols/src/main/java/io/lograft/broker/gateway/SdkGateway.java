@@ -86,14 +86,16 @@ final class SdkGateway implements RecordGateway {
     public RecordWriter writer(String producerName, Optional<Identity> user) {
         checkOpen();
         if (producerName.isEmpty()) {
-            connection.value().cluster().awaitMetadata();
-            return StreamWriter.plain(streamBytes, connection.value().streams());
+            return StreamWriter.plain(
+                    streamBytes,
+                    connection.value().cluster(),
+                    connection.value().streams());
         }
         SharedUserClients.Lease lease = clientOf(user);
         try {
-            lease.cluster().awaitMetadata();
             return StreamWriter.named(
                     new StreamBytes(STREAM_BYTES_MAX),
+                    lease.cluster(),
                     lease.cluster().namedProducer(producerName, NAMED_OPTIONS),
                     lease::close);
         } catch (RuntimeException refused) {

@@ -1,5 +1,6 @@
 package io.lograft.broker.gateway;
 
+import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.NamedProducer;
 import io.lograft.client.Producer;
@@ -20,6 +21,7 @@ final class StreamWriter implements RecordWriter {
     private static final Missing NONE_MISSING = new Missing("", 0);
 
     private final StreamBytes bytes;
+    private final Lograft cluster;
     private final Sender sender;
     private final Runnable closer;
     private final boolean isNamed;
@@ -34,22 +36,34 @@ final class StreamWriter implements RecordWriter {
         void send(ProducerRecord record, long sequence, SendCallback callback);
     }
 
-    private StreamWriter(StreamBytes bytes, Sender sender, Runnable closer, boolean isNamed, IntSupplier partitions) {
+    private StreamWriter(
+            StreamBytes bytes,
+            Lograft cluster,
+            Sender sender,
+            Runnable closer,
+            boolean isNamed,
+            IntSupplier partitions) {
         this.partitions = partitions;
         this.isNamed = isNamed;
         this.bytes = bytes;
+        this.cluster = cluster;
         this.sender = sender;
         this.closer = closer;
     }
 
     /** By a producer that all such streams share. */
-    static StreamWriter plain(StreamBytes bytes, Producer shared) {
+    static StreamWriter plain(StreamBytes bytes, Lograft cluster, Producer shared) {
         return new StreamWriter(
-                bytes, (record, sequence, callback) -> shared.send(record, callback), () -> {}, false, () -> 0);
+                bytes,
+                cluster,
+                (record, sequence, callback) -> shared.send(record, callback),
+                () -> {},
+                false,
+                () -> 0);
     }
 
     /** By a producer of the stream's own, which ends with it. */
-    static StreamWriter named(StreamBytes bytes, NamedProducer own, Runnable afterClosing) {
+    static StreamWriter named(StreamBytes bytes, Lograft cluster, NamedProducer own, Runnable afterClosing) {
         Runnable closer = () -> {
             try {
                 own.close(Duration.ZERO);
@@ -57,7 +71,7 @@ final class StreamWriter implements RecordWriter {
                 afterClosing.run();
             }
         };
-        return new StreamWriter(bytes, own::send, closer, true, own::partitionCount);
+        return new StreamWriter(bytes, cluster, own::send, closer, true, own::partitionCount);
     }
 
     @Override
@@ -67,6 +81,7 @@ final class StreamWriter implements RecordWriter {
             answer.failed(ErrorCode.UNKNOWN_TOPIC, "no topic '" + last.topic() + "' a moment ago");
             return;
         }
+        cluster.awaitMetadata();
         int size = bytes.take(record);
         sender.send(record, sequence, (written, failure) -> {
             bytes.free(size);
