@@ -236,11 +236,7 @@ final class CompactionTest {
 
     @Test
     void whereTheCheckpointIsDamagedAllTombstonesMayBeGone() throws IOException {
-        LogHarness harness = harness(CONFIG);
-        append(harness, Compactions.batch("a", "1"));
-        roll(harness);
-        compact(harness);
-        harness.closeCleanly(1);
+        LogHarness harness = closedAfterACompaction();
         String path = LogHarness.NAME + "/compaction-checkpoint";
         try (var file = store.open(path, FileStore.OpenMode.WRITE)) {
             file.write(20, ByteBuffer.wrap(new byte[] {'7'}));
@@ -252,16 +248,21 @@ final class CompactionTest {
 
     @Test
     void aDeletedCheckpointCountsAsDamaged() throws IOException {
-        LogHarness harness = harness(CONFIG);
-        append(harness, Compactions.batch("a", "1"));
-        roll(harness);
-        compact(harness);
-        harness.closeCleanly(1);
+        LogHarness harness = closedAfterACompaction();
         store.delete(LogHarness.NAME + "/compaction-checkpoint");
 
         harness.open(nowMs);
 
         assertThat(harness.log.compactionCheckpoint().tombstonesGoneBelow()).isEqualTo(1);
+    }
+
+    private LogHarness closedAfterACompaction() throws IOException {
+        LogHarness harness = harness(CONFIG);
+        append(harness, Compactions.batch("a", "1"));
+        roll(harness);
+        compact(harness);
+        harness.closeCleanly(1);
+        return harness;
     }
 
     @ParameterizedTest
