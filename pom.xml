@@ -39,6 +39,9 @@
     <!-- The generator's executable of 1.85.1 is not published for every platform. -->
     <grpc.generator.version>1.83.1</grpc.generator.version>
     <protobuf.version>4.36.2</protobuf.version>
+    <!-- Eclipse's compiler, for the generated classes, and its adapter. Maven 3.8 cannot load the newest adapters. -->
+    <ecj.version>3.46.0</ecj.version>
+    <ecj.adapter.version>2.13.0</ecj.adapter.version>
     <ratis.version>3.3.0</ratis.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <pcollections.version>5.0.0</pcollections.version>

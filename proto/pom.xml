@@ -43,6 +43,42 @@
           <execution><goals><goal>compile</goal><goal>compile-custom</goal></goals></execution>
         </executions>
       </plugin>
+      <!-- Eclipse's compiler needs about a third of javac's time for the generated classes. The hand-written classes get
+           javac and its checks, and a change to them does not compile the generated ones again. -->
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <dependencies>
+          <dependency><groupId>org.codehaus.plexus</groupId><artifactId>plexus-compiler-eclipse</artifactId><version>${ecj.adapter.version}</version></dependency>
+          <dependency><groupId>org.eclipse.jdt</groupId><artifactId>ecj</artifactId><version>${ecj.version}</version></dependency>
+        </dependencies>
+        <executions>
+          <execution><id>default-compile</id><phase>none</phase></execution>
+          <execution>
+            <?m2e ignore?>
+            <id>compile-generated</id><goals><goal>compile</goal></goals>
+            <configuration>
+              <compilerId>eclipse</compilerId>
+              <compileSourceRoots>
+                <root>${project.build.directory}/generated-sources/protobuf/java</root>
+                <root>${project.build.directory}/generated-sources/protobuf/grpc-java</root>
+              </compileSourceRoots>
+              <!-- With "release", this compiler searches the JDK for every qualified name, which triples its time.
+                   The generators use only the library of Java 8. -->
+              <release combine.self="override"/>
+              <source>${maven.compiler.release}</source>
+              <target>${maven.compiler.release}</target>
+              <debuglevel>lines,vars,source</debuglevel>
+              <proc>none</proc>
+              <showWarnings>false</showWarnings>
+              <compilerArgs combine.self="override"/>
+            </configuration>
+          </execution>
+          <execution>
+            <id>compile-hand-written</id><goals><goal>compile</goal></goals>
+            <configuration><compileSourceRoots><root>${project.build.sourceDirectory}</root></compileSourceRoots></configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
