@@ -32,9 +32,11 @@ grpc::Status Consume(LogService::Stub& stub, const std::string& topic, const std
   request.mutable_start()->add_topics(topic);
   request.mutable_start()->set_group(group);
   request.mutable_start()->set_credit_bytes(kCreditBytes);
+  request.mutable_start()->set_warnings(true);
   stream->Write(request);
   int committed = 0;
   for (SubscribeResponse answer; stream->Read(&answer);) {
+    if (!answer.warning().empty()) std::cerr << answer.warning() << "\n";
     if (committed >= kCount) continue;
     for (const LogRecord& record : answer.records()) {
       std::cout << "consumed " << record.partition() << "@" << record.offset() << " " << record.value() << "\n";

@@ -45,11 +45,14 @@ func main() {
 	}
 	in, err := client.Subscribe(context.Background())
 	check(err)
-	start := &pb.SubscribeRequest_Start{Topics: []string{topic}, Group: os.Args[3], CreditBytes: creditBytes}
+	start := &pb.SubscribeRequest_Start{Topics: []string{topic}, Group: os.Args[3], CreditBytes: creditBytes, Warnings: true}
 	check(in.Send(&pb.SubscribeRequest{Message: &pb.SubscribeRequest_Start_{Start: start}}))
 	for committed := 0; committed < count; {
 		answer, err := in.Recv()
 		check(err)
+		if answer.Warning != "" {
+			log.Print(answer.Warning)
+		}
 		for _, r := range answer.Records {
 			fmt.Printf("consumed %d@%d %s: %s\n", r.Partition, r.Offset, r.Key, r.Value)
 			end := &pb.SubscribeRequest_Position{Topic: r.Topic, Partition: r.Partition, Offset: r.Offset + 1}

@@ -34,7 +34,8 @@ function consume(client, topic, group) {
   return new Promise((resolve, reject) => {
     const call = client.Subscribe();
     let read = 0;
-    call.on("data", ({ records = [], revoked = [], creditUsed = 0 }) => {
+    call.on("data", ({ records = [], revoked = [], creditUsed = 0, warning }) => {
+      if (warning) console.warn(warning);
       if (read >= COUNT) return;
       for (const { partition, offset, key, value } of records) {
         console.log(`consumed ${partition}@${offset} ${key}: ${value}`);
@@ -47,7 +48,7 @@ function consume(client, topic, group) {
       if (read >= COUNT) call.end();
     });
     call.on("error", reject).on("end", resolve);
-    call.write({ start: { topics: [topic], group, creditBytes: CREDIT_BYTES } });
+    call.write({ start: { topics: [topic], group, creditBytes: CREDIT_BYTES, warnings: true } });
   });
 }
 

@@ -28,9 +28,11 @@ def publish(stub, topic):
 def consume(stub, topic, group):
     requests: "queue.SimpleQueue[log.SubscribeRequest | None]" = queue.SimpleQueue()
     send = lambda **message: requests.put(log.SubscribeRequest(**message))
-    send(start=log.SubscribeRequest.Start(topics=[topic], group=group, credit_bytes=CREDIT_BYTES))
+    send(start=log.SubscribeRequest.Start(topics=[topic], group=group, credit_bytes=CREDIT_BYTES, warnings=True))
     read = 0
     for answer in stub.Subscribe(iter(requests.get, None)):
+        if answer.warning:
+            print(answer.warning, file=sys.stderr)
         for record in answer.records:
             print(f"consumed {record.partition}@{record.offset} {record.key.decode()}: {record.value.decode()}")
         if answer.records:

@@ -49,7 +49,7 @@ export class Worker {
   /** @internal */
   constructor(connection: Connection, queue: string, topics: string[], onEnd: () => void) {
     this.#connection = connection;
-    this.#start = { queue, topics };
+    this.#start = { queue, topics, warnings: true };
     this.#retries = new Retries(connection.warn);
     this.#onEnd = onEnd;
   }
@@ -125,6 +125,7 @@ export class Worker {
     const response = stream.poll();
     if (!response) return [];
     this.#retries.succeeded();
+    if (response.warning) this.#connection.warn(response.warning);
     for (const { failure } of response.settled) {
       if (failure) this.#connection.warn(`a record may be delivered again: ${ofFailure(failure).message}`);
     }

@@ -166,7 +166,7 @@ class Cluster:
     def queue(self, name: str, *topics: str) -> Worker:
         """Returns a worker of a queue. Without topics it reads those that the queue has. A missing queue is created."""
         self._connection.check_process()
-        worker = Worker(self._connection, log.WorkRequest.Start(queue=name, topics=topics))
+        worker = Worker(self._connection, log.WorkRequest.Start(queue=name, topics=topics, warnings=True))
         with self._lock:
             self._workers.add(worker)
         return worker

@@ -114,6 +114,8 @@ class Worker:
         if response is None:
             return []
         self._retries.succeeded()
+        if response.warning:
+            LOG.warning("%s", response.warning)
         for result in response.settled:
             if result.HasField("failure"):
                 LOG.warning("a record may be delivered again: %s", of_failure(result.failure))

@@ -5,11 +5,12 @@ import { existsSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "@lograft/client";
 
-const warned = new AbortController();
+let warned = new AbortController();
 const onWarning = (message) => (message.includes("has no leader; waiting") ? warned.abort() : console.log(message));
 const cluster = await connect({ brokers: process.env.LOGRAFT_BOOTSTRAP?.split(",")[0], publishTimeoutMs: 280_000, onWarning });
 await cluster.admin.createTopic("js-logs", { partitions: 3, replicas: 1 });
 await cluster.admin.createTopic("js-orders", { partitions: 1, replicas: 3 });
+await cluster.admin.createQueue("js-workers", "js-logs");
 writeFileSync("ready", "");
 while (!existsSync("killed")) await sleep(50);
 
@@ -21,6 +22,10 @@ for (let number = 0; number < 30; number++) {
 }
 assert.ok(written < 30);
 for await (const record of cluster.subscribe("js-logs", { signal: warned.signal })) assert.equal(`${record.value}`, "x");
+const worker = cluster.queue("js-workers");
+warned = new AbortController();
+warned.signal.onabort = () => worker.stop();
+await worker.process(() => {});
 writeFileSync("served", "");
 
 await Promise.all(logs);

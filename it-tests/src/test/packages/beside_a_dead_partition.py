@@ -13,6 +13,7 @@ faulthandler.dump_traceback_later(280, exit=True)
 with lograft.connect(os.environ["LOGRAFT_BOOTSTRAP"].split(",")[0], publish_timeout=280) as cluster:
     cluster.admin.create_topic("py-logs", partitions=3, replicas=1)
     cluster.admin.create_topic("py-orders", partitions=1, replicas=3)
+    cluster.admin.create_queue("py-workers", "py-logs")
     Path("ready").touch()
     while not Path("killed").exists():
         time.sleep(0.05)
@@ -31,6 +32,8 @@ with lograft.connect(os.environ["LOGRAFT_BOOTSTRAP"].split(",")[0], publish_time
 
     logging.getLogger("lograft").addFilter(stop_when_warned)
     assert len(list(reader)) < 30
+    reader = cluster.queue("py-workers", "py-logs")
+    reader.process(lambda delivery: None)
     Path("served").touch()
 
     cluster.flush()

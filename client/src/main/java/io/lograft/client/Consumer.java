@@ -476,8 +476,9 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * Why the partition's leader cannot read the next records, such as an object that is missing from remote storage.
-     * {@link #poll} does not throw for it, because the consumer retries. Empty once records arrive again.
+     * Why the partition's next records cannot be read. A failure of storage, such as a missing object, shows at once. Any
+     * other, such as a leader that cannot be reached, shows when it has lasted for three seconds. {@link #poll} does not
+     * throw for it, because the consumer retries. Empty once reading works again.
      */
     public Optional<LograftException> readFailure(TopicPartition partition) {
         return runtime.readFailure(partition).map(failure -> new LograftException(failure.code(), failure.message()));

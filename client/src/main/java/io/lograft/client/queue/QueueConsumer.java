@@ -21,6 +21,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A worker of a queue. Any number of workers share the queue's records, however few partitions there are.
@@ -36,6 +39,7 @@ import java.util.concurrent.TimeUnit;
  * as {@link LograftException}.
  */
 public final class QueueConsumer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(QueueConsumer.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
     private static final long WAIT_MS_MAX = Integer.MAX_VALUE;
 
@@ -46,6 +50,7 @@ public final class QueueConsumer implements AutoCloseable {
     private final QueueOptions options;
     private final String member = UUID.randomUUID().toString();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
+    private volatile Consumer<String> warningListener = LOG::warn;
 
     // Written under this object's lock.
     private volatile WorkerRuntime runtime;
@@ -91,13 +96,22 @@ public final class QueueConsumer implements AutoCloseable {
                 options.recordsMax,
                 options.hasReceipts,
                 new WorkerSettings.Memory(memory::tryTake, memory::release, memory.bytesMax()));
-        WorkerRuntime started = new WorkerRuntime(session, settings, QueueCalls::exception);
+        WorkerRuntime started =
+                new WorkerRuntime(session, settings, QueueCalls::exception, warning -> warningListener.accept(warning));
         if (isRenewing) {
             started.renewByItself();
         }
         started.start(queues.timeoutMs());
         runtime = started;
         return this;
+    }
+
+    /**
+     * Tells the listener instead of the log why records do not come, as when a partition has no leader. It is called on the
+     * client's own thread, so it must not block.
+     */
+    public void onWarning(Consumer<String> listener) {
+        warningListener = Objects.requireNonNull(listener, "listener");
     }
 
     /** The worker's id in the queue's description. */

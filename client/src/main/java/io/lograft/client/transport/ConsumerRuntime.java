@@ -139,7 +139,7 @@ public final class ConsumerRuntime {
         return metadata.view().gapsOf(partition);
     }
 
-    /** Why the leader could not read the partition's next records when it was last asked. */
+    /** Why the partition's next records cannot be read, although the consumer keeps retrying. */
     public Optional<Failure> readFailure(TopicPartition partition) {
         return Optional.ofNullable(readFailures.get(partition));
     }
@@ -294,11 +294,12 @@ public final class ConsumerRuntime {
     void streamClosed(FetchStream stream, Failure failure) {
         loop.execute(() -> {
             streams.remove(stream.broker(), stream);
+            Failure named = new Failure(failure.code(), "broker " + stream.broker() + ": " + failure.message());
             for (Lane lane : List.copyOf(lanes.values())) {
                 if (failure.code().isDenial() && lane.reader.readsAt(stream.broker())) {
                     step(lane, new ReaderEvent.Refused(lane.reader.number(), failure));
                 }
-                step(lane, new ReaderEvent.StreamBroken(stream.broker()));
+                step(lane, new ReaderEvent.StreamBroken(stream.broker(), named));
             }
             flushStreams();
         });
@@ -318,7 +319,7 @@ public final class ConsumerRuntime {
             updateLeader(lane, view, nowMs, effects);
         }
         lane.reader.on(event, nowMs, effects);
-        readFailures.compute(lane.partition, (partition, before) -> lane.reader.readFailure());
+        readFailures.compute(lane.partition, (partition, before) -> lane.reader.readFailure(nowMs));
         effects.forEach(effect -> execute(lane, effect, nowMs));
     }
 

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One Work stream. Its thread receives records within the client's credit, and sends all responses. Settlements are
+ * One Work stream. Its thread receives records within the client's credit, and sends them with the results. Settlements are
  * passed on by the thread that brings them, since that does not block. For all threads.
  */
 final class WorkSession extends GatewaySession<WorkRequest, WorkResponse> {
@@ -149,6 +149,13 @@ final class WorkSession extends GatewaySession<WorkRequest, WorkResponse> {
         }
     }
 
+    /** A warning is repeated while its cause lasts, so none is kept for a client that does not read. */
+    private synchronized void warn(String warning) {
+        if (observer.isReady()) {
+            send(WorkResponse.newBuilder().setWarning(warning));
+        }
+    }
+
     // ---- the stream's thread
 
     void run(QueueGateway gateway, MemberClient member, ReadMemory batches) {
@@ -160,6 +167,9 @@ final class WorkSession extends GatewaySession<WorkRequest, WorkResponse> {
                 try (SharedUserClients.Lease client = gateway.clientOf(member.user());
                         QueueConsumer worker = client.cluster().queue(asked.getQueue(), options)) {
                     worker.subscribe(asked.getTopicsList());
+                    if (asked.getWarnings()) {
+                        worker.onWarning(this::warn);
+                    }
                     deliver(asked.getRenewManually() ? worker : worker.renewLeases());
                 }
                 sendNews();

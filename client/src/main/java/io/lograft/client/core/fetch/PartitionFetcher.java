@@ -36,6 +36,7 @@ public final class PartitionFetcher {
 
     private final LogEdge outOfRange;
     private final RackFollower follower = new RackFollower();
+    private final ReadFailures readFailures = new ReadFailures();
     private State state = State.IDLE;
     private int leader = NO_LEADER;
     private int leaderEpoch = -1;
@@ -46,7 +47,6 @@ public final class PartitionFetcher {
     private int failures;
     private long nextDenialMs = Long.MIN_VALUE;
     private long blockedUntilMs = Long.MIN_VALUE;
-    private Failure readFailure;
 
     /**
      * Makes a reader that waits for its first position.
@@ -64,9 +64,9 @@ public final class PartitionFetcher {
         return number;
     }
 
-    /** The failure of a disk or of remote storage that this reader keeps retrying; null if there is none. */
-    public Failure readFailure() {
-        return readFailure;
+    /** Returns why the partition cannot be read although this reader keeps retrying, or null. */
+    public Failure readFailure(long nowMs) {
+        return readFailures.current(nowMs);
     }
 
     /** Handles an event, and adds the resulting actions to {@code effects}. */
@@ -80,7 +80,7 @@ public final class PartitionFetcher {
         } else if (event instanceof ReaderEvent.Found found) {
             onFound(found, effects);
         } else if (event instanceof ReaderEvent.NotFound notFound && notFound.number() == number) {
-            note(notFound.failure());
+            readFailures.lookUpFailed(notFound.failure());
         } else if (event instanceof ReaderEvent.Fetched fetched) {
             onFetched(fetched);
         } else if (event instanceof ReaderEvent.Refused refused) {
@@ -123,7 +123,7 @@ public final class PartitionFetcher {
     private void startAt(long newOffset, int newLastReadEpoch, List<ReaderEffect> effects) {
         stop(State.WAITING, effects);
         offset = newOffset;
-        readFailure = null;
+        readFailures.clear();
         lastReadEpoch = newLastReadEpoch;
         blockedUntilMs = Long.MIN_VALUE;
     }
@@ -145,7 +145,7 @@ public final class PartitionFetcher {
             offset = Math.max(offset, fetched.nextOffset());
             lastReadEpoch = fetched.lastEpoch();
             failures = 0;
-            readFailure = null;
+            readFailures.clear();
             if (follower.is(assignedTo)) {
                 follower.forgetFailures();
             }
@@ -161,7 +161,7 @@ public final class PartitionFetcher {
             return;
         }
         assignedTo = NO_LEADER; // The leader has forgotten the partition already.
-        note(refused.failure());
+        readFailures.fetchFailed(refused.failure(), nowMs);
         ErrorCode code = refused.failure().code();
         if (code == ErrorCode.OFFSET_OUT_OF_RANGE && outOfRange != null) {
             lookUp(LogPlace.at(outOfRange), effects);
@@ -178,12 +178,6 @@ public final class PartitionFetcher {
         }
     }
 
-    private void note(Failure failure) {
-        boolean isOfStorage =
-                failure.code() == ErrorCode.REMOTE_STORAGE_UNAVAILABLE || failure.code() == ErrorCode.STORAGE_ERROR;
-        readFailure = isOfStorage ? failure : null;
-    }
-
     private void onStreamBroken(ReaderEvent.StreamBroken broken, long nowMs, List<ReaderEffect> effects) {
         if (!readsAt(broken.broker())) {
             return;
@@ -193,6 +187,7 @@ public final class PartitionFetcher {
         } else {
             assignedTo = NO_LEADER;
             state = State.WAITING;
+            readFailures.fetchFailed(broken.failure(), nowMs);
             backOff(nowMs, effects);
         }
     }
@@ -207,6 +202,10 @@ public final class PartitionFetcher {
         failures++;
         blockedUntilMs = nowMs + Backoff.REQUESTS.delayMs(failures);
         effects.add(new ReaderEffect.WakeAt(blockedUntilMs));
+        if (readFailure(nowMs) != null) {
+            // If the retry works and no records come, only the time shows that the failure is over.
+            effects.add(new ReaderEffect.WakeAt(nowMs + ReadFailures.RECOVERED_MS));
+        }
         if (failures % FAILURES_TO_SUSPECT == 0) {
             effects.add(new ReaderEffect.SuspectBroker(leader));
         }
@@ -221,7 +220,7 @@ public final class PartitionFetcher {
         number++;
         state = next;
         if (next != State.WAITING) {
-            readFailure = null;
+            readFailures.clear();
         }
     }
 

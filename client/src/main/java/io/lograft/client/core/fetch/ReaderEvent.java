@@ -50,7 +50,7 @@ public sealed interface ReaderEvent {
     record Refused(long number, Failure failure) implements ReaderEvent {}
 
     /** The stream to a broker broke. */
-    record StreamBroken(int broker) implements ReaderEvent {}
+    record StreamBroken(int broker, Failure failure) implements ReaderEvent {}
 
     /** Stop reading for now. */
     record Pause() implements ReaderEvent {

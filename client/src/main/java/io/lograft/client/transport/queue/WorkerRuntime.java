@@ -4,6 +4,7 @@ import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.queue.WorkerCore;
 import io.lograft.client.core.queue.WorkerEffect;
 import io.lograft.client.core.queue.WorkerVerdict;
+import io.lograft.client.core.queue.WorkerWarnings;
 import io.lograft.client.transport.ClientLoop;
 import io.lograft.client.transport.Session;
 import io.lograft.client.transport.WireFailures;
@@ -23,20 +24,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs a {@link WorkerCore}. The application's threads take and settle records under this object's lock. The client's
  * loop brings the leaders' news under the same lock, and carries out the effects outside it.
  */
 public final class WorkerRuntime {
-    private static final Logger LOG = LoggerFactory.getLogger(WorkerRuntime.class);
 
     /** How long a call that is out of time still waits for leaders that were asked. */
     private static final long ANSWER_MS_MAX = 1_000;
 
-    private static final long WARN_EVERY_MS = 30_000;
+    private static final long WARNING_CHECK_MS = 1_000;
 
     private final Session session;
     private final WorkerSettings settings;
@@ -45,11 +43,12 @@ public final class WorkerRuntime {
 
     // Owned by: client loop.
     private final LeaseStreams streams;
+    private final WorkerWarnings warnings;
+    private final Consumer<String> onWarning;
     private final Consumer<ClusterView> viewListener = this::viewChanged;
     private final Map<TopicId, String> topicNames = new HashMap<>();
     private Map<PartitionId, ClusterView.Partition> leaders = Map.of();
     private long timerMs = Long.MAX_VALUE;
-    private long warnMs = Long.MAX_VALUE;
 
     // Guarded by this.
     private final WorkerCore<LeasedRecord> core;
@@ -60,10 +59,16 @@ public final class WorkerRuntime {
     private Failure failure;
 
     /** {@code exceptions} makes what the application sees of a failure. */
-    public WorkerRuntime(Session session, WorkerSettings settings, Function<Failure, RuntimeException> exceptions) {
+    public WorkerRuntime(
+            Session session,
+            WorkerSettings settings,
+            Function<Failure, RuntimeException> exceptions,
+            Consumer<String> onWarning) {
         this.session = session;
         this.settings = settings;
         this.exceptions = exceptions;
+        this.onWarning = onWarning;
+        this.warnings = new WorkerWarnings(settings.queue());
         this.core = new WorkerCore<>(settings.recordsMax());
         this.heartbeats = new WorkerHeartbeats(session, settings);
         this.streams = new LeaseStreams(session, settings, this::received, this::ended);
@@ -82,6 +87,7 @@ public final class WorkerRuntime {
         onLoop(() -> {
             session.metadata().onChange(viewListener);
             viewChanged(session.metadata().view());
+            warnIfDue();
         });
     }
 
@@ -231,12 +237,14 @@ public final class WorkerRuntime {
 
     private void viewChanged(ClusterView view) {
         Map<PartitionId, ClusterView.Partition> now = new HashMap<>();
+        Map<TopicPartition, Integer> leadersByName = new HashMap<>();
         for (String name : settings.topics()) {
             view.topic(name).ifPresent(topic -> {
                 topicNames.put(topic.id(), name);
                 for (int number = 0; number < topic.partitions().size(); number++) {
                     // A change of the ISR alone does not touch leases.
                     ClusterView.Partition led = topic.partitions().get(number);
+                    leadersByName.put(new TopicPartition(name, number), led.leader());
                     now.put(
                             new PartitionId(topic.id(), number),
                             new ClusterView.Partition(led.leader(), led.leaderEpoch()));
@@ -246,6 +254,7 @@ public final class WorkerRuntime {
         if (!now.equals(leaders)) {
             leaders = now;
             streams.assign(now);
+            warnings.assign(leadersByName);
             synchronized (this) {
                 core.assign(now, ClientLoop.nowMs());
             }
@@ -265,10 +274,12 @@ public final class WorkerRuntime {
                     : new LeasedBatches(part, partition, settings.memory()).decode(records, unusable);
             if (problem != null) {
                 hasFailed = true;
-                note(problem);
+                note(leader, problem);
             }
         }
-        warnMs = response.hasTaken() && !hasFailed ? Long.MAX_VALUE : warnMs;
+        if (response.hasTaken() && !hasFailed) {
+            warnings.answered(leader);
+        }
         long nowMs = ClientLoop.nowMs();
         synchronized (this) {
             for (LeaseRecordsResponse.Lost lost : response.getLostList()) {
@@ -292,7 +303,7 @@ public final class WorkerRuntime {
     }
 
     private void ended(int leader, Failure why) {
-        note(why);
+        note(leader, why);
         synchronized (this) {
             if (why.code().isRetriable()) {
                 core.disconnected(leader, ClientLoop.nowMs());
@@ -308,9 +319,8 @@ public final class WorkerRuntime {
         poll();
     }
 
-    /** A failure that may pass is logged once it has lasted. Any other stops the worker. */
-    private void note(Failure problem) {
-        long nowMs = ClientLoop.nowMs();
+    /** A failure that may pass is reported once it has lasted. Any other stops the worker. */
+    private void note(int leader, Failure problem) {
         if (!problem.code().isRetriable()) {
             Failure named = problem;
             for (Map.Entry<TopicId, String> topic : topicNames.entrySet()) {
@@ -325,10 +335,15 @@ public final class WorkerRuntime {
         if (problem.code() != ErrorCode.BUSY) {
             session.metadata().suspect();
         }
-        if (nowMs >= warnMs) {
-            LOG.warn("queue {} gives no records: {}", settings.queue(), problem);
+        warnings.failed(leader, problem, ClientLoop.nowMs());
+    }
+
+    /** Runs once a second until the worker stops. */
+    private void warnIfDue() {
+        if (!isStopping()) {
+            session.loop().schedule(this::warnIfDue, WARNING_CHECK_MS);
+            warnings.due(ClientLoop.nowMs()).forEach(onWarning);
         }
-        warnMs = nowMs >= warnMs ? nowMs + WARN_EVERY_MS : Math.min(warnMs, nowMs + WARN_EVERY_MS);
     }
 
     private void poll() {

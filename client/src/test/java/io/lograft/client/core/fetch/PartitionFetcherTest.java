@@ -8,8 +8,11 @@ import io.lograft.model.Failure;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PartitionFetcherTest {
+    private static final Failure BROKEN = new Failure(ErrorCode.UNAVAILABLE, "the stream broke");
 
     @Test
     void dataForAnEarlierReaderOfThePartitionDoNotPassForItsOwn() {
@@ -35,11 +38,11 @@ class PartitionFetcherTest {
         List<ReaderEffect> effects = new ArrayList<>();
         reader.on(new ReaderEvent.LeaderIs(1, 5), 0, effects);
         reader.on(new ReaderEvent.Seek(100, -1), 0, effects);
-        reader.on(new ReaderEvent.StreamBroken(1), 0, effects);
+        reader.on(new ReaderEvent.StreamBroken(1, BROKEN), 0, effects);
         reader.on(new ReaderEvent.LeaderIs(2, 6), 1, effects);
         effects.clear();
 
-        reader.on(new ReaderEvent.StreamBroken(2), 1, effects);
+        reader.on(new ReaderEvent.StreamBroken(2, BROKEN), 1, effects);
 
         assertThat(effects).containsExactly(new ReaderEffect.WakeAt(1 + Backoff.REQUESTS.firstMs()));
     }
@@ -66,9 +69,9 @@ class PartitionFetcherTest {
         reader.on(ReaderEvent.Wake.INSTANCE, 1_000, effects);
 
         assertThat(effects).endsWith(new ReaderEffect.Assign(1, 100, 5, -1, reader.number()));
-        assertThat(reader.readFailure()).isEqualTo(missing);
+        assertThat(reader.readFailure(1_000)).isEqualTo(missing);
         reader.on(new ReaderEvent.Fetched(reader.number(), 200, 5), 1_000, effects);
-        assertThat(reader.readFailure()).isNull();
+        assertThat(reader.readFailure(1_000)).isNull();
     }
 
     @Test
@@ -80,8 +83,51 @@ class PartitionFetcherTest {
 
         reader.on(new ReaderEvent.NotFound(reader.number(), missing), 0, effects);
 
-        assertThat(reader.readFailure()).isEqualTo(missing);
+        assertThat(reader.readFailure(1_000)).isEqualTo(missing);
         reader.on(new ReaderEvent.Seek(100, -1), 0, effects);
-        assertThat(reader.readFailure()).isNull();
+        assertThat(reader.readFailure(1_000)).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void refusalsAndBrokenStreamsAreKnownWhileTheyLast(boolean isRefused) {
+        Failure failure = isRefused ? new Failure(ErrorCode.NOT_LEADER, "leader is 1, asked of broker 2") : BROKEN;
+        PartitionFetcher reader = new PartitionFetcher(null, 0);
+        List<ReaderEffect> effects = new ArrayList<>();
+        reader.on(new ReaderEvent.LeaderIs(1, 5), 0, effects);
+        reader.on(new ReaderEvent.Seek(100, -1), 0, effects);
+
+        for (long nowMs = 0; nowMs <= ReadFailures.LASTING_MS; nowMs += 1_000) {
+            assertThat(reader.readFailure(nowMs)).isNull();
+            reader.on(ReaderEvent.Wake.INSTANCE, nowMs, effects);
+            reader.on(
+                    isRefused
+                            ? new ReaderEvent.Refused(reader.number(), failure)
+                            : new ReaderEvent.StreamBroken(1, failure),
+                    nowMs,
+                    effects);
+        }
+
+        long overMs = ReadFailures.LASTING_MS + ReadFailures.RECOVERED_MS;
+        assertThat(reader.readFailure(overMs - 1)).isEqualTo(failure);
+        assertThat(effects).contains(new ReaderEffect.WakeAt(overMs));
+        assertThat(reader.readFailure(overMs)).as("a quiet partition").isNull();
+
+        reader.on(ReaderEvent.Wake.INSTANCE, overMs, effects);
+        reader.on(new ReaderEvent.StreamBroken(1, BROKEN), overMs, effects);
+        assertThat(reader.readFailure(overMs)).as("a later failover").isNull();
+    }
+
+    @Test
+    void aStartThatCannotBeFoundIsKnownUntilItIs() {
+        PartitionFetcher reader = new PartitionFetcher(null, 0);
+        List<ReaderEffect> effects = new ArrayList<>();
+        reader.on(new ReaderEvent.SeekTo(LogPlace.at(LogEdge.LATEST)), 0, effects);
+
+        reader.on(new ReaderEvent.NotFound(reader.number(), BROKEN), 10_000, effects);
+
+        assertThat(reader.readFailure(19_000)).isEqualTo(BROKEN);
+        reader.on(new ReaderEvent.Found(reader.number(), 7), 19_000, effects);
+        assertThat(reader.readFailure(19_000)).isNull();
     }
 }

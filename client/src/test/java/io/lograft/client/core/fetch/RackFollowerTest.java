@@ -39,7 +39,7 @@ class RackFollowerTest {
     void aFollowerThatFailsIsTriedEverMoreRarely() {
         List<Long> pausesMs = new ArrayList<>();
         for (int attempt = 0; attempt < 11; attempt++) {
-            on(new ReaderEvent.StreamBroken(2));
+            on(new ReaderEvent.StreamBroken(2, new Failure(ErrorCode.UNAVAILABLE, "the stream broke")));
             long dueMs = ((ReaderEffect.WakeAt) effects.get(0)).timeMs();
             pausesMs.add(dueMs - nowMs);
             on(ReaderEvent.Wake.INSTANCE);

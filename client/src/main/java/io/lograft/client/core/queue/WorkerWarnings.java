@@ -1,0 +1,64 @@
+package io.lograft.client.core.queue;
+
+import io.lograft.client.core.WarningSchedule;
+import io.lograft.model.Failure;
+import io.lograft.model.TopicPartition;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Decides when a worker warns that some of its queue's records do not come. Each leader is judged alone, so that the
+ * records of one do not hide the failures of another. Owned by: client loop.
+ */
+public final class WorkerWarnings {
+    /** A busy worker asks no leader, so an old failure may be over. Only failures that recur for this long count. */
+    private static final long LASTING_MS = 3_000;
+
+    private final String queue;
+    private final WarningSchedule schedule = new WarningSchedule();
+    private final Map<Integer, FailureRun> failuresByLeader = new HashMap<>();
+    private List<TopicPartition> leaderless = List.of();
+
+    /** The failures of one leader since its last good answer. */
+    private record FailureRun(long firstMs, long lastMs, Failure last) {}
+
+    public WorkerWarnings(String queue) {
+        this.queue = queue;
+    }
+
+    /** Sets the leaders of the queue's partitions, with -1 for none. */
+    public void assign(Map<TopicPartition, Integer> leaders) {
+        failuresByLeader.keySet().retainAll(leaders.values());
+        leaderless = leaders.keySet().stream()
+                .filter(partition -> leaders.get(partition) < 0)
+                .toList();
+    }
+
+    /** Records a failure that the worker retries. */
+    public void failed(int leader, Failure failure, long nowMs) {
+        FailureRun before = failuresByLeader.get(leader);
+        failuresByLeader.put(leader, new FailureRun(before == null ? nowMs : before.firstMs(), nowMs, failure));
+    }
+
+    /** Records that a leader has served all of its partitions. */
+    public void answered(int leader) {
+        failuresByLeader.remove(leader);
+    }
+
+    /** Returns the warnings that are due. Call it about once a second. */
+    public List<String> due(long nowMs) {
+        Map<String, String> problems = new TreeMap<>();
+        failuresByLeader.forEach((leader, run) -> {
+            if (run.lastMs() - run.firstMs() >= LASTING_MS) {
+                problems.put(
+                        "broker " + leader,
+                        "queue " + queue + " gives no records at broker " + leader + ", retrying: " + run.last());
+            }
+        });
+        leaderless.forEach(partition ->
+                problems.put(partition.toString(), "partition " + partition + " has no leader; waiting for one"));
+        return schedule.dueWarnings(problems, nowMs);
+    }
+}
