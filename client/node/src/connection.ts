@@ -50,10 +50,13 @@ export class Link {
     private readonly security: Security | undefined,
     private readonly clientId: string,
     private readonly useProxy: boolean,
+    /** The brokers of any other cluster refuse this link's calls. Empty allows all. */
+    private readonly clusterId = "",
   ) {
     const login = security && authorization(security);
     if (login) this.#metadata.set("authorization", login);
     this.#metadata.set("lograft-client-id", clientId);
+    if (clusterId) this.#metadata.set("lograft-target-cluster", clusterId);
     const options = { ...OPTIONS, "grpc.enable_http_proxy": Number(useProxy) };
     this.#client = new Client(address, security ? tlsOf(security) : credentials.createInsecure(), options);
   }
@@ -83,8 +86,8 @@ export class Link {
 
   /** A stream that the broker ends if this process freezes or its machine is lost, but not if the main thread is busy. */
   streamWithHeartbeats<Request, Response>(method: Method<Request, Response>): QueuedStream<Request, Response> {
-    const { address, security, clientId, useProxy } = this;
-    const call = new RelayedCall({ address, security, clientId, useProxy, path: method.path }, method);
+    const { address, security, clientId, useProxy, clusterId } = this;
+    const call = new RelayedCall({ address, security, clientId, useProxy, clusterId, path: method.path }, method);
     this.#calls.add(call);
     return new QueuedStream(call, address);
   }
@@ -115,6 +118,8 @@ export class Connection {
   isClosed = false;
   /** True until brokers are learned, and again once one has failed. */
   isOutdated = true;
+  /** The cluster whose brokers were learned. */
+  clusterId = "";
   /** The first is the one in use. */
   #addresses: readonly string[];
 
@@ -134,7 +139,9 @@ export class Connection {
 
   /** A new link, with the credentials as they are now. The caller closes it. */
   open(address = this.address): Link {
-    return new Link(address, this.security(), this.clientId, this.useProxy);
+    // Another cluster may have taken an address since it was learned.
+    const clusterId = this.listed.includes(address) ? "" : this.clusterId;
+    return new Link(address, this.security(), this.clientId, this.useProxy, clusterId);
   }
 
   /** Later links go to these brokers, and to the listed ones if all of them fail. */

@@ -57,9 +57,11 @@ export async function learnBrokers(connection: Connection): Promise<void> {
   const asked = connection.address;
   const cluster = await describe(connection, asked, PROBE_TIMEOUT_MS);
   if (!cluster) return;
+  connection.clusterId = cluster.clusterId;
   // There is nothing to learn, and the address that a container advertises may take the whole timeout.
   if (cluster.brokers.length === 1) return connection.prefer([asked]);
-  const isOutside = cluster.brokers.some((each) => each.externalEndpoint && connection.listed.includes(addressOf(each.externalEndpoint)));
+  const listed = connection.listed.map(comparable);
+  const isOutside = cluster.brokers.some((each) => each.externalEndpoint && listed.includes(comparable(addressOf(each.externalEndpoint))));
   const addresses = cluster.brokers
     .filter(({ fenced, draining, controllerOnly }) => !(fenced || draining || controllerOnly))
     .map(({ endpoint, externalEndpoint }) => addressOf((isOutside && externalEndpoint) || (endpoint as Endpoint)));
@@ -80,6 +82,11 @@ async function describe(connection: Connection, address: string, timeoutMs = TIM
   } finally {
     link.close();
   }
+}
+
+/** Gives all spellings of this machine one form. */
+function comparable(address: string): string {
+  return address.toLowerCase().replace(/^(127\.0\.0\.1|\[::1\]):/, "localhost:");
 }
 
 function addressOf({ host, port }: Endpoint): string {

@@ -8,7 +8,7 @@ import { bufferOf, DETAILS, type Destination, type FromThread, type ToThread } f
 const HEARTBEAT_MS = 5_000;
 
 const port = parentPort as MessagePort;
-const { address, security, clientId, useProxy, path } = workerData as Destination;
+const { address, security, clientId, useProxy, clusterId, path } = workerData as Destination;
 const post = (message: FromThread) => port.postMessage(message);
 const same = (bytes: Buffer) => bytes;
 
@@ -16,7 +16,7 @@ const same = (bytes: Buffer) => bytes;
 const credentials =
   security &&
   Object.fromEntries(Object.entries(security).map(([name, value]) => [name, value instanceof Uint8Array ? bufferOf(value) : value]));
-const link = new Link(address, credentials as typeof security, clientId, useProxy);
+const link = new Link(address, credentials as typeof security, clientId, useProxy, clusterId);
 link.promiseHeartbeats();
 const call = link.duplex({ path, requestSerialize: same, responseDeserialize: same });
 const heartbeats = setInterval(() => call.writableEnded || call.write(Buffer.alloc(0)), HEARTBEAT_MS);

@@ -14,6 +14,7 @@ export interface Destination {
   security: Security | undefined;
   clientId: string;
   useProxy: boolean;
+  clusterId: string;
   path: string;
 }
 

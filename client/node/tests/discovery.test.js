@@ -1,6 +1,8 @@
 const assert = require("node:assert/strict");
 const { test } = require("node:test");
-const { Connection } = require("../dist/connection");
+const { promisify } = require("node:util");
+const { Server, ServerCredentials } = require("@grpc/grpc-js");
+const { Connection, metadataService } = require("../dist/connection");
 const { learnBrokers } = require("../dist/discovery");
 const { LograftError } = require("../dist/errors");
 
@@ -37,4 +39,28 @@ test("an address that leads nowhere or to another cluster is left out", async ()
   const clusters = { "tunnel:1": "ours", "in:1": "other", "in:2": "ours" };
 
   assert.deepEqual(await used("tunnel:1", (address) => clusters[address]), ["in:2", "tunnel:1"]);
+});
+
+test("loopback is external in any spelling", async () => {
+  const published = BROKERS.map(({ endpoint }) => ({ endpoint, externalEndpoint: { host: "localhost", port: endpoint.port } }));
+
+  assert.ok((await used("127.0.0.1:1", () => "ours", published)).includes("localhost:2"));
+});
+
+test("a learned address is used for its cluster alone", async (t) => {
+  const targets = [];
+  const server = new Server();
+  t.after(() => server.forceShutdown());
+  const port = await promisify(server.bindAsync.bind(server))("127.0.0.1:0", ServerCredentials.createInsecure());
+  const broker = { endpoint: { host: "localhost", port } };
+  server.addService(metadataService, {
+    DescribeCluster: (call, answer) => {
+      targets.push(call.metadata.get("lograft-target-cluster"));
+      answer(null, { clusterId: "ours", brokers: [broker, { ...broker, fenced: true }] });
+    },
+  });
+
+  await learnBrokers(new Connection([`127.0.0.1:${port}`], () => undefined, "test"));
+
+  assert.deepEqual(targets, [[], ["ours"]]);
 });

@@ -57,6 +57,10 @@ class Link:
             self._metadata += authorization(security)
         _process.open_links[self] = os.getpid()
 
+    def require_cluster(self, cluster_id: str) -> None:
+        """Makes the brokers of any other cluster refuse the later calls."""
+        self._metadata.append(("lograft-target-cluster", cluster_id))
+
     def promise_heartbeats(self) -> None:
         """Lets the broker end the later streams if this process sends nothing for 30 seconds."""
         self._metadata.append(("lograft-heartbeats", "true"))
@@ -107,6 +111,8 @@ class Connection:
         self.closed = threading.Event()
         self.is_outdated = True
         """True until brokers are learned, and again once one has failed."""
+        self.cluster_id = ""
+        """The cluster whose brokers were learned."""
         self._addresses = list(listed)
         """The first is the one in use."""
         self._use_proxy = use_proxy
@@ -134,7 +140,11 @@ class Connection:
     def open(self, address: str | None = None) -> Link:
         """A new link, with the credentials as they are now. The caller closes it."""
         self.check_process()
-        return Link(address or self.address, self._security(), self._client_id, self._use_proxy)
+        link = Link(address or self.address, self._security(), self._client_id, self._use_proxy)
+        if self.cluster_id and link.address not in self.listed:
+            # Another cluster may have taken the address since it was learned.
+            link.require_cluster(self.cluster_id)
+        return link
 
     def prefer(self, learned: Sequence[str]) -> None:
         """Later links go to these brokers, and to the listed ones if all of them fail."""

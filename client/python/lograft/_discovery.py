@@ -2,6 +2,7 @@
 
 import contextlib
 import random
+import re
 import threading
 import time
 
@@ -60,11 +61,13 @@ def learn_brokers(connection: Connection) -> None:
     cluster = _describe(connection, asked, PROBE_TIMEOUT)
     if cluster is None:
         return
+    connection.cluster_id = cluster.cluster_id
     if len(cluster.brokers) == 1:
         # There is nothing to learn, and the address that a container advertises may take the whole timeout.
         connection.prefer([asked])
         return
-    is_outside = any(_address(each.external_endpoint) in connection.listed for each in cluster.brokers)
+    listed = [_comparable(each) for each in connection.listed]
+    is_outside = any(_comparable(_address(each.external_endpoint)) in listed for each in cluster.brokers)
     addresses = [
         _address(each.external_endpoint if is_outside and each.HasField("external_endpoint") else each.endpoint)
         for each in cluster.brokers
@@ -93,6 +96,11 @@ def _describe(connection: Connection, address: str, timeout: float) -> metadata_
     except LograftError as error:
         LOG.info("the broker at %s did not describe its cluster: %s", address, error)
         return None
+
+
+def _comparable(address: str) -> str:
+    """Gives all spellings of this machine one form."""
+    return re.sub(r"^(127\.0\.0\.1|\[::1\]):", "localhost:", address.lower())
 
 
 def _address(endpoint: common_pb2.BrokerEndpoint) -> str:

@@ -38,3 +38,14 @@ class DiscoveryTest(unittest.TestCase):
 
     def test_an_address_that_leads_nowhere_or_to_another_cluster_is_left_out(self):
         self.assertEqual(used("tunnel:1", {"tunnel:1": "ours", "in:1": "other", "in:2": "ours"}.get), ["in:2", "tunnel:1"])
+
+    def test_loopback_is_external_in_any_spelling(self):
+        published = [{**each, "external_endpoint": {"host": "localhost", "port": each["endpoint"]["port"]}} for each in BROKERS]
+        self.assertIn("localhost:2", used("127.0.0.1:1", lambda _: "ours", published))
+
+    def test_a_learned_address_is_used_for_its_cluster_alone(self):
+        connection = Connection(["tunnel:1"], lambda: None, "test")
+        cluster = metadata_pb2.DescribeClusterResponse(cluster_id="ours", brokers=BROKERS)
+        with mock.patch("lograft._discovery._describe", return_value=cluster), mock.patch("lograft._connection.Link"):
+            learn_brokers(connection)
+            connection.open().require_cluster.assert_called_once_with("ours")

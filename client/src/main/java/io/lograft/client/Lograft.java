@@ -82,6 +82,16 @@ public final class Lograft implements AutoCloseable {
     }
 
     /**
+     * Connects a client that runs in the brokers' own network, as a broker's own clients do. It ignores {@code
+     * advertised.external.addresses}, even if its bootstrap address is spelled like one of them.
+     */
+    public static Lograft connectInside(LograftOptions options, Credentials credentials) {
+        Lograft client = new Lograft(options, credentials);
+        client.session.connections().ignoreExternalAddresses();
+        return client;
+    }
+
+    /**
      * For a proxy that serves many callers: a client whose calls carry one more header. It shares the thread, the
      * connections and the metadata of this one. Close it first, which closes only its own producers and consumers.
      */

@@ -156,7 +156,7 @@ public final class Producer implements AutoCloseable {
         runtime.flush()
                 .completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
-        runtime.close().join();
+        runtime.close(timeout.toMillis()).join();
     }
 
     /** How many records were sent so far, and their outcomes. */

@@ -15,8 +15,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** A client on the host of containers, for which the names that brokers advertise do not resolve. */
+/** A client beside containers or behind a tunnel, for which the brokers' addresses lead nowhere or to other brokers. */
 @Timeout(60)
 class OutsideClientTest {
     private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
@@ -96,12 +98,105 @@ class OutsideClientTest {
         fake.publish(1);
         // The other brokers' published ports are closed here.
         fake.kill(2);
-        fake.publish(3, Integer.parseInt(fake.bootstrap(2).replaceFirst(".*:", "")));
+        fake.publish(3, fake.port(2));
         fake.moveLeader(PARTITION, 3);
         try (Lograft cluster = Lograft.connect(fake.bootstrap(1))) {
             assertThat(write(cluster.producer())).isZero();
         }
         assertThat(fake.relayedCalls()).isZero();
+    }
+
+    @ParameterizedTest
+    @EnumSource(Acks.class)
+    void anExternalAddressAtWhichAnotherBrokerAnswersIsSkipped(Acks acks) {
+        // Inside broker 2's container, the port that broker 1 has on the host is broker 2's own.
+        fake.publish(1, fake.port(2));
+        fake.moveLeader(PARTITION, 1);
+
+        assertWritesAndReads(fake.bootstrap(2), acks);
+
+        assertThat(fake.relayedCalls()).isZero();
+    }
+
+    @ParameterizedTest
+    @EnumSource(Acks.class)
+    void aTunnelAtThePortThatAnotherBrokerAdvertisesRelays(Acks acks) {
+        fake.advertise(1, fake.port(2));
+        fake.moveLeader(PARTITION, 1);
+
+        assertWritesAndReads(fake.bootstrap(2), acks);
+
+        assertThat(fake.relayedCalls()).isPositive();
+    }
+
+    @ParameterizedTest
+    @EnumSource(Acks.class)
+    void aBrokerOfAnotherClusterWithTheSameIdGetsNothing(Acks acks) {
+        try (FakeCluster other = new FakeCluster(1)) {
+            other.clusterId = "other";
+            other.createTopic("orders", 1);
+            fake.advertise(1, other.port(1));
+            fake.moveLeader(PARTITION, 1);
+
+            assertWritesAndReads(fake.bootstrap(2), acks);
+
+            assertThat(other.produceRequests).hasValue(0);
+        }
+    }
+
+    @Test
+    void aChangeDoesNotFailOverToAnotherCluster() {
+        try (FakeCluster other = new FakeCluster(1);
+                Lograft cluster = Lograft.connect(fake.bootstrap(2))) {
+            other.clusterId = "other";
+            other.createTopic("orders", 1);
+            fake.advertise(1, other.port(1));
+            cluster.awaitMetadata();
+            fake.kill(2);
+
+            cluster.admin().deleteTopic("orders");
+
+            assertThat(other.partitionCount("orders")).isOne();
+            assertThat(cluster.admin().listTopics()).isEmpty();
+        }
+    }
+
+    @Test
+    void theFirstRecordWithoutAcknowledgementIsNotLostAtANameThatDoesNotResolve() {
+        fake.hideAddresses();
+        fake.moveLeader(PARTITION, 3);
+
+        assertWritesAndReads(fake.bootstrap(1), Acks.NONE);
+    }
+
+    @Test
+    void aBrokersOwnClientTakesNoExternalAddress() {
+        fake.hideAddresses();
+        List.of(1, 2, 3).forEach(fake::publish);
+        fake.moveLeader(PARTITION, 2);
+        try (Lograft cluster = Lograft.connectInside(LograftOptions.of(fake.bootstrap(1)), Credentials.none())) {
+            assertThat(write(cluster.producer())).isZero();
+        }
+        assertThat(fake.relayedCalls()).isPositive();
+    }
+
+    private static void assertWritesAndReads(String bootstrap, Acks acks) {
+        ProducerOptions options = ProducerOptions.builder()
+                .acks(acks)
+                .idempotent(acks == Acks.ALL)
+                .deliveryTimeout(Duration.ofSeconds(30))
+                .build();
+        try (Lograft cluster = Lograft.connect(bootstrap)) {
+            write(cluster.producer(options));
+        }
+        try (Lograft cluster = Lograft.connect(bootstrap)) {
+            Consumer consumer = cluster.consumer();
+            consumer.assign(PARTITION);
+            consumer.seek(PARTITION, 0);
+            assertThat(consumer.poll(Duration.ofSeconds(20)))
+                    .extracting(ConsumerRecord::valueText)
+                    .containsExactly("value");
+        }
     }
 
     private static long write(Producer producer) {

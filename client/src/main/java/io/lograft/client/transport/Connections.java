@@ -4,12 +4,12 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptors;
-import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.ExternalAddresses;
 import io.lograft.client.core.ServerAddress;
+import io.lograft.wire.CallTarget;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -17,57 +17,32 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One channel per address, and the way to each broker: to its {@link ExternalAddresses external address}, or to
- * the one that it advertises; where neither can be connected, through a connected broker,
- * which relays calls of {@code relay.<broker id>.<service>/<method>}.
- * An address that failed is tried again by the calls that follow, at most once per {@link #RETRY_AFTER_MS}; until it
- * connects they are relayed. Owned by: client loop.
+ * Keeps one connection for each address, and routes the calls for a broker. A call takes the first of these that works:
+ *
+ * <ol>
+ *   <li>the broker's {@link ExternalAddresses external address}
+ *   <li>its advertised address
+ *   <li>any other connection on which it has answered
+ *   <li>a connected broker, which relays calls of {@code relay.<broker id>.<service>/<method>}
+ * </ol>
+ *
+ * <p>Each call names its {@link CallTarget}. An address at which another broker answers is skipped, like one that cannot
+ * be connected. Owned by: client loop.
  */
 public final class Connections {
     private static final int CONNECT_TIMEOUT_MS = 1_000;
-    private static final long RETRY_AFTER_MS = 1_000;
 
     private final ClientLoop loop;
     private final List<ServerAddress> bootstrap;
     private final ChannelSecurity security;
-    private final Map<ServerAddress, Link> links = new LinkedHashMap<>();
+    private final Map<ServerAddress, BrokerConnection> connections = new LinkedHashMap<>();
     private final Map<String, MethodDescriptor<?, ?>> relayed = new HashMap<>();
     private ClusterView view = ClusterView.EMPTY;
     private Map<Integer, ServerAddress> external = Map.of();
+    private boolean mayBeOutside = true;
     private boolean isClosed;
-    /** Has the links and the view: this object, unless it only adds headers to the calls of another. */
+    /** Has the connections and the view: this object, unless it only adds headers to the calls of another. */
     private final Connections owner;
-
-    /** A channel, the broker that answered on it (-1 if not known), and when it was last told to reconnect. */
-    private static final class Link {
-        private final ManagedChannel channel;
-        private int brokerId = -1;
-        private long retriedMs = Long.MIN_VALUE / 2;
-
-        private Link(ManagedChannel channel) {
-            this.channel = channel;
-        }
-
-        /** False once connecting has failed, until it succeeds. Starts connecting where nothing was tried yet. */
-        private boolean isReachable(long nowMs) {
-            if (channel.getState(true) != ConnectivityState.TRANSIENT_FAILURE) {
-                return true;
-            }
-            if (nowMs - retriedMs >= RETRY_AFTER_MS) {
-                retriedMs = nowMs;
-                channel.resetConnectBackoff();
-            }
-            return false;
-        }
-
-        private boolean hasFailed() {
-            return channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE;
-        }
-
-        private boolean isReady() {
-            return channel.getState(false) == ConnectivityState.READY;
-        }
-    }
 
     Connections(ClientLoop loop, List<ServerAddress> bootstrap, ChannelSecurity security) {
         this.owner = this;
@@ -84,14 +59,21 @@ public final class Connections {
         this.bootstrap = owner.bootstrap;
     }
 
+    /** Declares that this client is in the brokers' own network. Call it before the client's first use. */
+    public void ignoreExternalAddresses() {
+        mayBeOutside = false;
+    }
+
     void viewChanged(ClusterView newView) {
         view = newView;
-        external = ExternalAddresses.of(bootstrap, newView.brokers().values());
+        if (mayBeOutside) {
+            external = ExternalAddresses.of(bootstrap, newView.brokers().values());
+        }
     }
 
     /** Notes which broker answered on the channel of an address. */
     void learn(ServerAddress address, int brokerId) {
-        link(address).brokerId = brokerId;
+        connection(address).answeredBy(brokerId);
     }
 
     /** Addresses at which some broker may answer: the bootstrap ones, then the others known. */
@@ -111,7 +93,7 @@ public final class Connections {
     }
 
     /**
-     * The advertised address comes last, and only after the external one has failed, as a name that does not resolve
+     * The advertised address comes last, and only if the external one is of no use, as a name that does not resolve
      * can take seconds. It is needed inside a container, where {@code localhost:7400} looks like an external address.
      */
     private List<ServerAddress> addressesOf(ClusterView.Broker broker) {
@@ -124,20 +106,34 @@ public final class Connections {
         if (outside == null) {
             return List.of(advertised);
         }
-        return link(outside).hasFailed() ? List.of(outside, advertised) : List.of(outside);
+        BrokerConnection first = connection(outside);
+        return first.hasFailed() || first.leadsToOtherThan(broker.id())
+                ? List.of(outside, advertised)
+                : List.of(outside);
     }
 
-    /** The channel of an address; an unreachable one starts to connect again. */
+    /**
+     * Calls to whichever broker is at an address. An unreachable one starts to connect again. The application has chosen
+     * the bootstrap addresses, but at any other the broker must belong to the client's cluster.
+     */
     Channel channelAt(ServerAddress address) {
         if (owner != this) {
             return ClientInterceptors.intercept(owner.channelAt(address), security);
         }
-        Link link = link(address);
-        if (!link.isReachable(ClientLoop.nowMs())) {
-            link.retriedMs = ClientLoop.nowMs();
-            link.channel.resetConnectBackoff();
-        }
-        return link.channel;
+        BrokerConnection connection = connection(address);
+        connection.retryNow(ClientLoop.nowMs());
+        CallTarget target = new CallTarget(bootstrap.contains(address) ? "" : view.clusterId(), CallTarget.ANY_BROKER);
+        return new Channel() {
+            @Override
+            public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+                return connection.newCall(target, method, options);
+            }
+
+            @Override
+            public String authority() {
+                return address.toString();
+            }
+        };
     }
 
     /** Calls to a broker, whichever way it is reached at the time of each call. */
@@ -159,29 +155,47 @@ public final class Connections {
     }
 
     private <Q, R> ClientCall<Q, R> route(int brokerId, MethodDescriptor<Q, R> method, CallOptions options) {
+        CallTarget target = new CallTarget(view.clusterId(), brokerId);
         ClusterView.Broker broker = view.brokers().get(brokerId);
-        List<Link> direct = broker == null
-                ? List.of()
-                : addressesOf(broker).stream().map(this::link).toList();
-        for (Link link : direct) {
-            if (link.isReachable(ClientLoop.nowMs())) {
-                return link.channel.newCall(method, options);
+        List<ServerAddress> addresses = broker == null ? List.of() : addressesOf(broker);
+        for (ServerAddress address : addresses) {
+            if (mayReach(address, brokerId)) {
+                return connection(address).newCall(target, method, options);
             }
         }
-        Link other = null;
-        for (Link link : links.values()) {
-            if (!direct.contains(link) && link.isReady()) {
-                if (link.brokerId == brokerId) {
-                    return link.channel.newCall(method, options);
-                }
-                other = other == null ? link : other;
+
+        List<BrokerConnection> connected = connections.values().stream()
+                .filter(connection -> connection.isReady() && !connection.leadsToOtherCluster())
+                .toList();
+        for (BrokerConnection connection : connected) {
+            if (connection.leadsTo(brokerId)) {
+                return connection.newCall(target, method, options);
             }
         }
         boolean isAlive = broker == null || !broker.isFenced();
-        if (other != null && isAlive) {
-            return other.channel.newCall(relayed(brokerId, method), options);
+        if (isAlive && !connected.isEmpty()) {
+            CallTarget anyBroker = new CallTarget(view.clusterId(), CallTarget.ANY_BROKER);
+            return connected.get(0).newCall(anyBroker, relayed(brokerId, method), options);
         }
-        return (direct.isEmpty() ? link(bootstrap.get(0)) : direct.get(0)).channel.newCall(method, options);
+
+        // No route is known to work. The failure of this call tells the caller why.
+        return connection(addresses.isEmpty() ? bootstrap.get(0) : addresses.get(0))
+                .newCall(target, method, options);
+    }
+
+    /** False if the address has failed, or leads to another broker. It is then tried again for later calls. */
+    private boolean mayReach(ServerAddress address, int brokerId) {
+        BrokerConnection connection = connection(address);
+        if (connection.leadsToOtherThan(brokerId)) {
+            // A bootstrap connection is kept, because it may be the only one that can relay.
+            if (!bootstrap.contains(address)) {
+                connection.resolveAgainIfDue(ClientLoop.nowMs());
+            }
+            return false;
+        }
+        boolean hasFailed = connection.hasFailed();
+        connection.connect(ClientLoop.nowMs());
+        return !hasFailed;
     }
 
     @SuppressWarnings("unchecked") // The map's key names the method, and with it its types.
@@ -191,17 +205,18 @@ public final class Connections {
                 name, n -> method.toBuilder().setFullMethodName(n).build());
     }
 
-    private Link link(ServerAddress address) {
-        Link link = links.computeIfAbsent(address, a -> new Link(loop.channel(a, CONNECT_TIMEOUT_MS, security)));
+    private BrokerConnection connection(ServerAddress address) {
+        BrokerConnection connection = connections.computeIfAbsent(
+                address, a -> new BrokerConnection(loop, loop.channel(a, CONNECT_TIMEOUT_MS, security)));
         if (isClosed) {
-            link.channel.shutdownNow();
+            connection.close();
         }
-        return link;
+        return connection;
     }
 
     /** Ends all connections; returns the channels, which are over a little later. */
     List<ManagedChannel> close() {
         isClosed = true;
-        return links.values().stream().map(link -> link.channel.shutdownNow()).toList();
+        return connections.values().stream().map(BrokerConnection::close).toList();
     }
 }

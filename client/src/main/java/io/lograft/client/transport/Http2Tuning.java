@@ -51,6 +51,7 @@ public final class Http2Tuning {
                     .pipeline()
                     .addFirst(new OnceHttp2(
                             http2 -> LinkWindows.watch((Http2ConnectionHandler) http2.handler(), memory)));
+            connection.pipeline().addFirst(new HandshakeTimeout());
             return connection;
         });
     }

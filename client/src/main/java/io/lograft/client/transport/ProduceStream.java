@@ -6,6 +6,9 @@ import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Status;
 import io.lograft.client.core.produce.ProducerBatch;
+import io.lograft.model.Backoff;
+import io.lograft.proto.v1.ListOffsetsRequest;
+import io.lograft.proto.v1.MetadataServiceGrpc;
 import io.lograft.proto.v1.ProduceBatch;
 import io.lograft.proto.v1.ProduceRequest;
 import io.lograft.proto.v1.ProduceResponse;
@@ -26,11 +29,19 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
     private static final int MESSAGE_BYTES_TARGET = 1 << 20;
     private static final int ANSWERS_ASKED = 64;
 
+    /** The external and the advertised address may fail before a relay works, and a channel notes its failure a little late. */
+    private static final int PROBES_MAX = 6;
+
+    private static final long PROBE_TIMEOUT_MS = 5_000;
+
     private final ProducerRuntime runtime;
     private final int broker;
-    private final ClientCall<ProduceRequest, ProduceResponse> call;
+    private final Channel channel;
     private final ArrayDeque<ProduceBatch> outbox = new ArrayDeque<>();
     private final Map<Long, Sent> sent = new HashMap<>();
+    /** Null until the route is known. */
+    private ClientCall<ProduceRequest, ProduceResponse> call;
+
     private long correlationId;
     private boolean isFinishing;
     private boolean isClosed;
@@ -41,16 +52,45 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
     ProduceStream(ProducerRuntime runtime, int broker, Channel channel) {
         this.runtime = runtime;
         this.broker = broker;
-        this.call = channel.newCall(
-                ProduceServiceGrpc.getProduceMethod(),
-                CallOptions.DEFAULT.withOnReadyThreshold(ClientLoop.ON_READY_THRESHOLD_BYTES));
+        this.channel = channel;
     }
 
     int broker() {
         return broker;
     }
 
-    void open() {
+    void open(ClientLoop loop) {
+        if (runtime.settings().sender().isAnswered()) {
+            start();
+        } else {
+            probeRoute(loop, 1);
+        }
+    }
+
+    /** Batches with acks=none are never sent again, so an empty request finds out whether an address leads to the broker. */
+    private void probeRoute(ClientLoop loop, int attempt) {
+        Calls.unary(
+                channel,
+                MetadataServiceGrpc.getListOffsetsMethod(),
+                ListOffsetsRequest.getDefaultInstance(),
+                PROBE_TIMEOUT_MS,
+                reply -> loop.execute(() -> {
+                    if (isClosed) {
+                        return;
+                    }
+                    if (reply.failure() != null && reply.failure().code().isRetriable() && attempt < PROBES_MAX) {
+                        loop.schedule(() -> probeRoute(loop, attempt + 1), Backoff.REQUESTS.delayMs(attempt));
+                    } else {
+                        start();
+                        flush();
+                    }
+                }));
+    }
+
+    private void start() {
+        call = channel.newCall(
+                ProduceServiceGrpc.getProduceMethod(),
+                CallOptions.DEFAULT.withOnReadyThreshold(ClientLoop.ON_READY_THRESHOLD_BYTES));
         call.start(this, new io.grpc.Metadata());
         call.request(ANSWERS_ASKED);
     }
@@ -81,6 +121,9 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
 
     /** Sends the added batches, as far as the stream takes them now; the rest follows by itself. */
     void flush() {
+        if (call == null) {
+            return;
+        }
         while (!isClosed && !outbox.isEmpty() && call.isReady()) {
             ProduceRequest.Builder request = ProduceRequest.newBuilder();
             int bytes = 0;
@@ -104,7 +147,11 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
     }
 
     void cancel(String why) {
-        call.cancel(why, null);
+        if (call != null) {
+            call.cancel(why, null);
+        } else if (!isClosed) {
+            onClose(Status.CANCELLED.withDescription(why), new io.grpc.Metadata());
+        }
     }
 
     private static int sizeOf(ProduceBatch batch) {

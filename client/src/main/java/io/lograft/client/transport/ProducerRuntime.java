@@ -37,7 +37,10 @@ import org.slf4j.LoggerFactory;
 public final class ProducerRuntime {
     private static final Logger LOG = LoggerFactory.getLogger(ProducerRuntime.class);
     private static final long WARN_AGAIN_MS = 60_000;
-    private static final long FINISH_MS_MAX = 2_000;
+    private static final long FINISH_MS_MIN = 2_000;
+
+    /** With acks=none, the last batches may still wait for a route to their broker when the producer is closed. */
+    private static final long FINISH_MS_MAX = 15_000;
 
     private final ClientLoop loop;
     private final Metadata metadata;
@@ -267,8 +270,9 @@ public final class ProducerRuntime {
      * Fails the unacknowledged records, and ends the streams. Where brokers do not answer (acks NONE) nothing but the
      * end of a stream tells that they have the batches, so that is waited for, for 2 s at most.
      */
-    public CompletableFuture<Void> close() {
-        loop.execute(this::onClose);
+    public CompletableFuture<Void> close(long timeoutMs) {
+        long finishMs = Math.max(FINISH_MS_MIN, Math.min(timeoutMs, FINISH_MS_MAX));
+        loop.execute(() -> onClose(finishMs));
         return loop.orAtEnd(ended, null);
     }
 
@@ -295,7 +299,7 @@ public final class ProducerRuntime {
         return ended.isDone();
     }
 
-    private void onClose() {
+    private void onClose(long finishMs) {
         if (closedBy != null) {
             return;
         }
@@ -308,7 +312,7 @@ public final class ProducerRuntime {
             end();
         } else {
             List.copyOf(streams.values()).forEach(ProduceStream::finish);
-            loop.schedule(this::end, FINISH_MS_MAX);
+            loop.schedule(this::end, finishMs);
         }
     }
 
@@ -497,7 +501,7 @@ public final class ProducerRuntime {
         }
         ProduceStream opened = new ProduceStream(this, broker, connections.channelTo(broker));
         streams.put(broker, opened);
-        opened.open();
+        opened.open(loop);
         return opened;
     }
 }

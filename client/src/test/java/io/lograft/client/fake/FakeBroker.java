@@ -25,6 +25,7 @@ import io.lograft.proto.v1.TopicDescription;
 import io.lograft.proto.v1.TopicSummary;
 import io.lograft.proto.v1.WatchMetadataRequest;
 import io.lograft.proto.v1.WatchMetadataResponse;
+import io.lograft.wire.CallTargetCheck;
 import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.WireBytes;
 import io.lograft.wire.WireIsolation;
@@ -97,6 +98,7 @@ final class FakeBroker {
                     .getMethods()
                     .forEach(m -> methods.put(m.getMethodDescriptor().getFullMethodName(), m));
         });
+        builder.intercept(new CallTargetCheck(id, () -> cluster.clusterId));
         builder.fallbackHandlerRegistry(new Relay());
         server = builder.build().start();
         port = server.getPort();

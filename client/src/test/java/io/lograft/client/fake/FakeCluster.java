@@ -16,6 +16,7 @@ import io.lograft.wire.WireBytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,7 +73,9 @@ public final class FakeCluster implements AutoCloseable {
     /** Runs before each request that appends at an offset. */
     public volatile Consumer<FakePartition> beforeImport = partition -> {};
 
-    String clusterId = "test-cluster";
+    private final Map<Integer, Integer> advertisedPorts = new HashMap<>();
+
+    public volatile String clusterId = "test-cluster";
 
     /** A topic. */
     static final class FakeTopic {
@@ -204,6 +207,16 @@ public final class FakeCluster implements AutoCloseable {
     public synchronized void publish(int broker, int port) {
         externalPorts.put(broker, port);
         changed();
+    }
+
+    /** From now on the broker advertises this port instead of the one that it listens at. */
+    public synchronized void advertise(int broker, int port) {
+        advertisedPorts.put(broker, port);
+        changed();
+    }
+
+    public int port(int broker) {
+        return broker(broker).port();
     }
 
     /** These brokers do not know yet that all of the cluster understand what is said of sequences beside a batch. */
@@ -350,7 +363,7 @@ public final class FakeCluster implements AutoCloseable {
         return BrokerEndpoint.newBuilder()
                 .setBrokerId(broker.id())
                 .setHost(isHidingAddresses ? "broker-" + broker.id() + ".invalid" : "127.0.0.1")
-                .setPort(broker.port())
+                .setPort(advertisedPorts.getOrDefault(broker.id(), broker.port()))
                 .build();
     }
 

@@ -60,6 +60,7 @@ import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.model.AddressText;
 import io.lograft.model.BrokerId;
 import io.lograft.proto.v1.ProbeResponse;
+import io.lograft.wire.CallTargetCheck;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
@@ -132,6 +133,9 @@ public final class BrokerNode implements AutoCloseable {
         BrokerNode node = new BrokerNode(reading, fatal);
         try {
             node.endpoints.start(
+                    new CallTargetCheck(
+                            reading.config().brokerId().value(),
+                            () -> node.member.session().image().clusterId()),
                     node.sharedServices.leaderWaits(),
                     detail -> node.insight.scrape(detail)
                             + node.mirrors.runtime().metrics()

@@ -2,11 +2,13 @@ package io.lograft.broker.transport;
 
 import io.grpc.ManagedChannel;
 import io.lograft.model.BrokerId;
+import io.lograft.wire.CallTarget;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * One channel for each other broker, at the address that the metadata name now. When a broker's address changes, its
@@ -16,6 +18,7 @@ public final class PeerChannels implements PeerCalls, AutoCloseable {
     private record Peer(InetSocketAddress address, ManagedChannel channel) {}
 
     private final Dialer dialer;
+    private final Supplier<String> clusterId;
     private final Function<BrokerId, Optional<InetSocketAddress>> addresses;
     private final Map<BrokerId, Peer> peers = new HashMap<>();
     /** Null until they are needed. */
@@ -24,22 +27,30 @@ public final class PeerChannels implements PeerCalls, AutoCloseable {
     /**
      * Opens nothing yet.
      *
+     * @param clusterId the cluster that the other brokers must belong to; empty while it is not known
      * @param addresses the newest known address of a broker, unresolved; empty for an unknown one
      */
-    public PeerChannels(Dialer dialer, Function<BrokerId, Optional<InetSocketAddress>> addresses) {
+    public PeerChannels(
+            Dialer dialer, Supplier<String> clusterId, Function<BrokerId, Optional<InetSocketAddress>> addresses) {
         this.dialer = dialer;
+        this.clusterId = clusterId;
         this.addresses = addresses;
+    }
+
+    /** Channels that check the id of the broker that answers, but not its cluster. */
+    public PeerChannels(Dialer dialer, Function<BrokerId, Optional<InetSocketAddress>> addresses) {
+        this(dialer, () -> "", addresses);
     }
 
     /** Channels for relayed calls to the same brokers. They share no connection with these. The caller closes them. */
     public PeerChannels forRelays() {
-        return new PeerChannels(dialer.forRelays(), addresses);
+        return new PeerChannels(dialer.forRelays(), clusterId, addresses);
     }
 
     /** Channels for copies of old records, which would delay all else on a shared connection. They close with these. */
     public synchronized PeerChannels forCopies() {
         if (copies == null) {
-            copies = new PeerChannels(dialer, addresses);
+            copies = new PeerChannels(dialer, clusterId, addresses);
         }
         return copies;
     }
@@ -56,7 +67,8 @@ public final class PeerChannels implements PeerCalls, AutoCloseable {
                 peer.channel().shutdown();
             }
             InetSocketAddress at = address.get();
-            peer = new Peer(at, dialer.channel(at.getHostString(), at.getPort()));
+            ManagedChannel channel = dialer.channel(at.getHostString(), at.getPort());
+            peer = new Peer(at, new PeerChannel(channel, () -> new CallTarget(clusterId.get(), broker.value())));
             peers.put(broker, peer);
         }
         return Optional.of(peer.channel());

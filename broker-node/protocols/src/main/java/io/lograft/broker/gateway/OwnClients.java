@@ -30,6 +30,6 @@ public record OwnClients(Supplier<String> address, Credentials ofBroker, String 
     }
 
     private Lograft connect(Duration requestTimeout, Credentials credentials) {
-        return Lograft.connect(LograftOptions.of(address.get()).withRequestTimeout(requestTimeout), credentials);
+        return Lograft.connectInside(LograftOptions.of(address.get()).withRequestTimeout(requestTimeout), credentials);
     }
 }

@@ -29,6 +29,14 @@ final class ControllerChannels implements AutoCloseable {
         return channel;
     }
 
+    /** Lets the next call resolve the place's name again, and use a new connection. Running calls continue. */
+    void reconnect(ControllerPlace place) {
+        ManagedChannel channel = channels.get(place.address());
+        if (channel != null) {
+            channel.enterIdle();
+        }
+    }
+
     /** Gives up the channels to all other places; calls that are under way there still end. */
     void keepOnly(Collection<ControllerPlace> places) {
         Set<String> kept = places.stream().map(ControllerPlace::address).collect(Collectors.toSet());

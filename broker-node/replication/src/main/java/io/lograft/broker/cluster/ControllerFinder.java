@@ -176,6 +176,11 @@ final class ControllerFinder {
             boolean isOther = !clusterId.isEmpty()
                     && !answer.getClusterId().isEmpty()
                     && !answer.getClusterId().equals(clusterId);
+            if (isOther || !place.equals(asked)) {
+                // The name may have had an outdated IP address, and the broker that it stands for may be the
+                // controller.
+                channels.reconnect(asked);
+            }
             if (isOther) {
                 LOG.warn(
                         "{} belongs to cluster {}, but this broker belongs to {}",

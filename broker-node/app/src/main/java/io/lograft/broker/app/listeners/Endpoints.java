@@ -28,6 +28,7 @@ import io.lograft.broker.transport.PeerChannels;
 import io.lograft.broker.transport.RelayRegistry;
 import io.lograft.broker.transport.RequestGuard;
 import io.lograft.model.BrokerId;
+import io.lograft.wire.CallTargetCheck;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -83,7 +84,11 @@ public final class Endpoints implements AutoCloseable {
     }
 
     /** Opens both ports; fails with a {@link PortTakenException} that names the listener. */
-    public void start(LeaderWaits leaderWaits, Function<HttpEndpoints.Detail, String> scrape, Consumer<Routes> console)
+    public void start(
+            CallTargetCheck targetCheck,
+            LeaderWaits leaderWaits,
+            Function<HttpEndpoints.Detail, String> scrape,
+            Consumer<Routes> console)
             throws IOException {
         gate = security.newGate(leaderWaits);
         CallBudgets budgets = new CallBudgets(security.transport().admission());
@@ -93,6 +98,8 @@ public final class Endpoints implements AutoCloseable {
                 .addTransportFilter(gate)
                 .addTransportFilter(budgets)
                 .intercept(gate)
+                // Interceptors run in reverse order, so a call for another cluster does not fail at the sign-in.
+                .intercept(targetCheck)
                 .intercept(budgets)
                 .intercept(metrics.grpcInterceptor())
                 .fallbackHandlerRegistry(new RelayRegistry(this::relayChannel))

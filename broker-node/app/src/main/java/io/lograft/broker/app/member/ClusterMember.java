@@ -132,7 +132,8 @@ public final class ClusterMember {
         readiness.verdictsFrom(() -> session.image().broker(self));
         readiness.laggingFrom(() -> LaggingReplicas.describe(session.image(), self));
         readiness.alsoHoldsStops(() -> LaggingReplicas.danger(session.image(), self));
-        peers = new PeerChannels(environment.dialer(), new ImageFacts(session::image)::address);
+        peers = new PeerChannels(
+                environment.dialer(), () -> session.image().clusterId(), new ImageFacts(session::image)::address);
         leaders = new LeaderConnections(loop, peers, registry, this::hello);
         session.addListener(new LivePeers(self, leaders::keepOpen));
         followers = new ReplicationServer(session::clusterId, registry);
@@ -148,7 +149,11 @@ public final class ClusterMember {
         EventLoopGroup loops = environment.threads().networkLoops("partition", settings.partitionLoops(), clocks);
         addDirectories(environment, loops, interceptors);
         links = new LinkWatch(
-                loop, new PeerChannels(environment.dialer().undisturbed(), new ImageFacts(session::image)::address));
+                loop,
+                new PeerChannels(
+                        environment.dialer().undisturbed(),
+                        () -> session.image().clusterId(),
+                        new ImageFacts(session::image)::address));
         session.addListener(new LivePeers(self, links::watch));
         vitals = new VitalsSampler(loop, environment.storages(), loops.all(), links);
         session.reportVitalsFrom(vitals::sample);

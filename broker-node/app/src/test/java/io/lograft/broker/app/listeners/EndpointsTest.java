@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.grpc.CallOptions;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -27,17 +28,21 @@ import io.lograft.model.BrokerId;
 import io.lograft.proto.v1.DescribeClusterRequest;
 import io.lograft.proto.v1.MetadataServiceGrpc;
 import io.lograft.proto.v1.WatchMetadataRequest;
+import io.lograft.wire.CallTarget;
+import io.lograft.wire.CallTargetCheck;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -108,13 +113,49 @@ class EndpointsTest {
         peers.channelTo(new BrokerId(2)).orElseThrow().shutdownNow();
         var describe = MetadataServiceGrpc.getDescribeClusterMethod();
         var relayed = describe.toBuilder()
-                .setFullMethodName("relay.2." + describe.getFullMethodName())
+                .setFullMethodName("relay.1." + describe.getFullMethodName())
                 .build();
 
         // The service behind the relay implements nothing, and says so.
         assertThatThrownBy(() -> ClientCalls.blockingUnaryCall(
                         channel, relayed, CallOptions.DEFAULT, DescribeClusterRequest.getDefaultInstance()))
                 .hasMessageContaining("Method " + describe.getFullMethodName() + " is unimplemented");
+    }
+
+    @Test
+    void aRelayThatReachesAnotherBrokerSaysSoAndDoesNotBlameItsClientsConnection() {
+        var describe = MetadataServiceGrpc.getDescribeClusterMethod();
+        var relayed = describe.toBuilder()
+                .setFullMethodName("relay.2." + describe.getFullMethodName())
+                .build();
+        List<Integer> reached = new CopyOnWriteArrayList<>();
+        var call = new CallTarget("ours", CallTarget.ANY_BROKER)
+                .attachTo(channel.newCall(relayed, CallOptions.DEFAULT), reached::add);
+
+        assertThatThrownBy(() -> ClientCalls.blockingUnaryCall(call, DescribeClusterRequest.getDefaultInstance()))
+                .hasMessageContainingAll("UNAVAILABLE", "leads to broker 1, not to broker 2");
+        assertThat(reached).isEmpty();
+    }
+
+    @Test
+    void aPeerThatReachesAnotherClusterDropsTheConnection() {
+        try (PeerChannels strangers =
+                new PeerChannels(transport, () -> "theirs", broker -> Optional.of(ownAddress()))) {
+            BrokerId broker = new BrokerId(1);
+            var answer = strangers.ask(
+                    broker,
+                    MetadataServiceGrpc.getDescribeClusterMethod(),
+                    DescribeClusterRequest.getDefaultInstance(),
+                    60_000);
+            assertThatThrownBy(answer::join).hasMessageContaining("leads to another cluster, not to cluster theirs");
+
+            CompletableFuture<Void> dropped = new CompletableFuture<>();
+            strangers
+                    .channelTo(broker)
+                    .orElseThrow()
+                    .notifyWhenStateChanged(ConnectivityState.READY, () -> dropped.complete(null));
+            assertThat(dropped).succeedsWithin(Duration.ofMinutes(1));
+        }
     }
 
     private InetSocketAddress ownAddress() {
@@ -264,7 +305,11 @@ class EndpointsTest {
     }
 
     private void open(Endpoints ports) throws IOException {
-        ports.start(LeaderWaits.NONE, detail -> metrics.scrape() + "detail " + detail, routes -> {});
+        ports.start(
+                new CallTargetCheck(1, () -> "ours"),
+                LeaderWaits.NONE,
+                detail -> metrics.scrape() + "detail " + detail,
+                routes -> {});
     }
 
     private static NodeSecurity open() {

@@ -1,0 +1,96 @@
+package io.lograft.client.transport;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.lograft.wire.CallTarget;
+
+/**
+ * The channel to one address, and the broker that answers there. That broker is known only as long as the connection
+ * lasts, because a load balancer or DNS may give the next connection to another one. Owned by: client loop.
+ */
+final class BrokerConnection {
+    private static final int UNKNOWN = -1;
+    private static final long RETRY_AFTER_MS = 1_000;
+
+    /** The JVM keeps the answers of DNS for this long by default. */
+    private static final long RESOLVE_AGAIN_MS = 30_000;
+
+    private final ClientLoop loop;
+    private final ManagedChannel channel;
+
+    /** An id, {@link #UNKNOWN} or {@link CallTarget#OTHER_CLUSTER}. */
+    private int brokerId = UNKNOWN;
+
+    private long identifiedMs;
+    private long retriedMs = Long.MIN_VALUE / 2;
+
+    BrokerConnection(ClientLoop loop, ManagedChannel channel) {
+        this.loop = loop;
+        this.channel = channel;
+    }
+
+    /** Creates a call that only the target serves. Any other broker refuses it, and is remembered. */
+    <Q, R> ClientCall<Q, R> newCall(CallTarget target, MethodDescriptor<Q, R> method, CallOptions options) {
+        return target.attachTo(channel.newCall(method, options), this::answeredBy);
+    }
+
+    /** Records which broker answers on the current connection. */
+    void answeredBy(int id) {
+        if (brokerId == UNKNOWN) {
+            identifiedMs = ClientLoop.nowMs();
+            channel.notifyWhenStateChanged(ConnectivityState.READY, () -> loop.execute(() -> brokerId = UNKNOWN));
+        }
+        brokerId = id;
+    }
+
+    boolean leadsTo(int id) {
+        return brokerId != UNKNOWN && brokerId == id;
+    }
+
+    boolean leadsToOtherThan(int id) {
+        return brokerId != UNKNOWN && brokerId != id;
+    }
+
+    boolean leadsToOtherCluster() {
+        return brokerId == CallTarget.OTHER_CLUSTER;
+    }
+
+    /** Lets later calls use a new connection, once the name may resolve differently. Running calls continue. */
+    void resolveAgainIfDue(long nowMs) {
+        if (nowMs - identifiedMs >= RESOLVE_AGAIN_MS) {
+            channel.enterIdle();
+        }
+    }
+
+    /** Starts to connect if there is no connection. After a failure it does so at most once a second. */
+    void connect(long nowMs) {
+        if (channel.getState(true) == ConnectivityState.TRANSIENT_FAILURE && nowMs - retriedMs >= RETRY_AFTER_MS) {
+            retryNow(nowMs);
+        }
+    }
+
+    /** Skips the pause after a failure to connect. */
+    void retryNow(long nowMs) {
+        if (hasFailed()) {
+            retriedMs = nowMs;
+            channel.resetConnectBackoff();
+        }
+    }
+
+    /** True from a failure to connect until the next success. */
+    boolean hasFailed() {
+        return channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE;
+    }
+
+    boolean isReady() {
+        return channel.getState(false) == ConnectivityState.READY;
+    }
+
+    /** Ends all calls, and returns the channel, which terminates a little later. */
+    ManagedChannel close() {
+        return channel.shutdownNow();
+    }
+}

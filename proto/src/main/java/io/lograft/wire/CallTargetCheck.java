@@ -1,0 +1,49 @@
+package io.lograft.wire;
+
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.StatusRuntimeException;
+import io.lograft.model.ErrorCode;
+import java.util.function.Supplier;
+
+/**
+ * Refuses a call whose {@link CallTarget} is another broker, before any of its requests is read. The code is {@code
+ * UNAVAILABLE}, as for an address at which nothing listens. Safe for use by several threads.
+ */
+public final class CallTargetCheck implements ServerInterceptor {
+    private final String brokerId;
+    private final Supplier<String> clusterId;
+
+    /** The cluster id is empty while the broker does not know it yet. */
+    public CallTargetCheck(int brokerId, Supplier<String> clusterId) {
+        this.brokerId = Integer.toString(brokerId);
+        this.clusterId = clusterId;
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        String targetCluster = headers.get(CallTarget.CLUSTER_HEADER);
+        String ownCluster = clusterId.get();
+        if (targetCluster != null && !ownCluster.isEmpty() && !targetCluster.equals(ownCluster)) {
+            // The caller has not signed in yet, so it is not told this cluster's id.
+            return refuse(call, CallTarget.OTHER_CLUSTER_TEXT, "another cluster, not to cluster " + targetCluster);
+        }
+        String targetBroker = headers.get(CallTarget.BROKER_HEADER);
+        if (targetBroker != null && !targetBroker.equals(brokerId)) {
+            return refuse(call, brokerId, "broker " + brokerId + ", not to broker " + targetBroker);
+        }
+        return next.startCall(call, headers);
+    }
+
+    private static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, String reached, String where) {
+        StatusRuntimeException refusal = GrpcErrors.exception(
+                ErrorCode.UNAVAILABLE, "the address " + call.getAuthority() + " leads to " + where);
+        Metadata trailers = refusal.getTrailers();
+        trailers.put(CallTarget.REACHED_TRAILER, reached);
+        call.close(refusal.getStatus(), trailers);
+        return new ServerCall.Listener<>() {};
+    }
+}
