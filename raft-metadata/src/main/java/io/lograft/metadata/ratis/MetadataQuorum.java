@@ -114,6 +114,7 @@ public final class MetadataQuorum implements AutoCloseable {
         GrpcServices.Customizer port = (builder, types) -> requests.customize(builder, types)
                 .channelFactory(PacedAccepts::newPort)
                 .protocolNegotiator(admission.before(InternalProtocolNegotiators.serverPlaintext()))
+                .intercept(new RecipientCheck(QuorumGroup.peerId(self)))
                 .intercept(admission);
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, port);
         config.tls().ifPresent(tls -> new VoterGate(tls).install(parameters, port, admission));
