@@ -4,6 +4,7 @@ import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.produce.NamedStops;
 import io.lograft.client.core.produce.SenderConfig;
 import io.lograft.client.transport.Calls;
+import io.lograft.client.transport.ClientLoop;
 import io.lograft.client.transport.PartitionLane;
 import io.lograft.client.transport.ProducerRuntime;
 import io.lograft.client.transport.ProducerSettings;
@@ -153,10 +154,11 @@ public final class Producer implements AutoCloseable {
         checkMayBlock();
         // Also where another thread is closing it: this one may end the connection next.
         isClosed = true;
+        long startMs = ClientLoop.nowMs();
         runtime.flush()
                 .completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
-        runtime.close(timeout.toMillis()).join();
+        runtime.close(timeout.toMillis() - (ClientLoop.nowMs() - startMs)).join();
     }
 
     /** How many records were sent so far, and their outcomes. */

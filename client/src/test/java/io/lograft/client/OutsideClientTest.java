@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client beside containers or behind a tunnel, for which the brokers' addresses lead nowhere or to other brokers. */
 @Timeout(60)
@@ -144,10 +145,11 @@ class OutsideClientTest {
         }
     }
 
-    @Test
-    void aChangeDoesNotFailOverToAnotherCluster() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aChangeDoesNotFailOverToAnotherCluster(boolean isBootstrap) {
         try (FakeCluster other = new FakeCluster(1);
-                Lograft cluster = Lograft.connect(fake.bootstrap(2))) {
+                Lograft cluster = Lograft.connect(fake.bootstrap(2) + (isBootstrap ? "," + other.bootstrap() : ""))) {
             other.clusterId = "other";
             other.createTopic("orders", 1);
             fake.advertise(1, other.port(1));

@@ -61,7 +61,8 @@ public record CallTarget(String clusterId, int brokerId) {
         public void onClose(Status status, Metadata trailers) {
             String reached = trailers.get(REACHED_TRAILER);
             if (reached != null) {
-                // A relay passes trailers on, and this one is not true of its client's connection.
+                // A relay passes trailers on. Its client would conclude that it is connected to the wrong broker
+                // itself.
                 trailers.discardAll(REACHED_TRAILER);
                 onMisdirected.accept(brokerIdIn(reached));
             }

@@ -141,7 +141,7 @@ final class TopicSource implements AutoCloseable {
         return marks;
     }
 
-    /** A failure of a broker's disk or of remote storage, which the consumer retries by itself. */
+    /** Why a partition cannot be read, although the consumer keeps retrying. */
     Optional<String> readFailure() {
         return consumer.assignment().stream()
                 .flatMap(partition -> consumer.readFailure(partition).stream())

@@ -1,6 +1,7 @@
 package io.lograft.client.transport;
 
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
@@ -16,7 +17,7 @@ final class BrokerConnection {
     private static final long RETRY_AFTER_MS = 1_000;
 
     /** The JVM keeps the answers of DNS for this long by default. */
-    private static final long RESOLVE_AGAIN_MS = 30_000;
+    private static final long RECHECK_AFTER_MS = 30_000;
 
     private final ClientLoop loop;
     private final ManagedChannel channel;
@@ -25,6 +26,7 @@ final class BrokerConnection {
     private int brokerId = UNKNOWN;
 
     private long identifiedMs;
+    private boolean isRechecking;
     private long retriedMs = Long.MIN_VALUE / 2;
 
     BrokerConnection(ClientLoop loop, ManagedChannel channel) {
@@ -35,6 +37,21 @@ final class BrokerConnection {
     /** Creates a call that only the target serves. Any other broker refuses it, and is remembered. */
     <Q, R> ClientCall<Q, R> newCall(CallTarget target, MethodDescriptor<Q, R> method, CallOptions options) {
         return target.attachTo(channel.newCall(method, options), this::answeredBy);
+    }
+
+    /** Returns a channel whose calls all have this target. */
+    Channel channelTo(CallTarget target) {
+        return new Channel() {
+            @Override
+            public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+                return BrokerConnection.this.newCall(target, method, options);
+            }
+
+            @Override
+            public String authority() {
+                return channel.authority();
+            }
+        };
     }
 
     /** Records which broker answers on the current connection. */
@@ -50,24 +67,34 @@ final class BrokerConnection {
         return brokerId != UNKNOWN && brokerId == id;
     }
 
-    boolean leadsToOtherThan(int id) {
-        return brokerId != UNKNOWN && brokerId != id;
+    /** False if connecting has failed, or another broker answers. It stays false during a recheck. */
+    boolean mayLeadTo(int id) {
+        return !hasFailed() && !isRechecking && (brokerId == UNKNOWN || brokerId == id);
     }
 
-    boolean leadsToOtherCluster() {
-        return brokerId == CallTarget.OTHER_CLUSTER;
+    /** True if it is connected, and no broker of another cluster is known or suspected there. */
+    boolean isUsable() {
+        return channel.getState(false) == ConnectivityState.READY
+                && !isRechecking
+                && brokerId != CallTarget.OTHER_CLUSTER;
     }
 
-    /** Lets later calls use a new connection, once the name may resolve differently. Running calls continue. */
-    void resolveAgainIfDue(long nowMs) {
-        if (nowMs - identifiedMs >= RESOLVE_AGAIN_MS) {
-            channel.enterIdle();
+    /**
+     * Asks on a new connection whether the address leads to the target by now, once its name may resolve differently. Running
+     * calls continue.
+     */
+    void recheckIfDue(CallTarget target, long nowMs) {
+        if (isRechecking || brokerId == UNKNOWN || nowMs - identifiedMs < RECHECK_AFTER_MS) {
+            return;
         }
+        isRechecking = true;
+        channel.enterIdle();
+        Calls.probe(channelTo(target), failure -> loop.execute(() -> isRechecking = false));
     }
 
-    /** Starts to connect if there is no connection. After a failure it does so at most once a second. */
-    void connect(long nowMs) {
-        if (channel.getState(true) == ConnectivityState.TRANSIENT_FAILURE && nowMs - retriedMs >= RETRY_AFTER_MS) {
+    /** Skips the pause after a failure to connect, but at most once a second. */
+    void retryIfDue(long nowMs) {
+        if (nowMs - retriedMs >= RETRY_AFTER_MS) {
             retryNow(nowMs);
         }
     }
@@ -83,10 +110,6 @@ final class BrokerConnection {
     /** True from a failure to connect until the next success. */
     boolean hasFailed() {
         return channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE;
-    }
-
-    boolean isReady() {
-        return channel.getState(false) == ConnectivityState.READY;
     }
 
     /** Ends all calls, and returns the channel, which terminates a little later. */

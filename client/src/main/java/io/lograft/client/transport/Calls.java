@@ -11,6 +11,8 @@ import io.lograft.client.core.Route;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.ListOffsetsRequest;
+import io.lograft.proto.v1.MetadataServiceGrpc;
 import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.RemoteError;
 import java.util.Collection;
@@ -27,6 +29,8 @@ import java.util.stream.Collectors;
  * loop, and the client's end completes the futures too.
  */
 public final class Calls {
+    private static final long PROBE_TIMEOUT_MS = 5_000;
+
     private final ClientLoop loop;
     private final Metadata metadata;
     private final Connections connections;
@@ -175,6 +179,16 @@ public final class Calls {
         return code == ErrorCode.REQUEST_TIMED_OUT
                 || code == ErrorCode.OUTCOME_UNKNOWN
                 || code == ErrorCode.NOT_COORDINATOR;
+    }
+
+    /** Finds out whether a channel reaches its broker, by an empty request that needs no right. {@code done} gets null if it does. */
+    static void probe(Channel channel, Consumer<Failure> done) {
+        unary(
+                channel,
+                MetadataServiceGrpc.getListOffsetsMethod(),
+                ListOffsetsRequest.getDefaultInstance(),
+                PROBE_TIMEOUT_MS,
+                reply -> done.accept(reply.failure()));
     }
 
     /** One call on a channel. On the client loop. */

@@ -106,34 +106,26 @@ public final class Connections {
         if (outside == null) {
             return List.of(advertised);
         }
-        BrokerConnection first = connection(outside);
-        return first.hasFailed() || first.leadsToOtherThan(broker.id())
-                ? List.of(outside, advertised)
-                : List.of(outside);
+        return connection(outside).mayLeadTo(broker.id()) ? List.of(outside) : List.of(outside, advertised);
     }
 
-    /**
-     * Calls to whichever broker is at an address. An unreachable one starts to connect again. The application has chosen
-     * the bootstrap addresses, but at any other the broker must belong to the client's cluster.
-     */
+    /** Calls to whichever broker of the client's cluster is at an address. An unreachable one starts to connect again. */
     Channel channelAt(ServerAddress address) {
         if (owner != this) {
             return ClientInterceptors.intercept(owner.channelAt(address), security);
         }
+        return channelAt(address, view.clusterId());
+    }
+
+    /** Calls to whichever broker is at an address, for the watch of the metadata, which compares the cluster ids itself. */
+    Channel watchChannelAt(ServerAddress address) {
+        return channelAt(address, "");
+    }
+
+    private Channel channelAt(ServerAddress address, String clusterId) {
         BrokerConnection connection = connection(address);
         connection.retryNow(ClientLoop.nowMs());
-        CallTarget target = new CallTarget(bootstrap.contains(address) ? "" : view.clusterId(), CallTarget.ANY_BROKER);
-        return new Channel() {
-            @Override
-            public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
-                return connection.newCall(target, method, options);
-            }
-
-            @Override
-            public String authority() {
-                return address.toString();
-            }
-        };
+        return connection.channelTo(new CallTarget(clusterId, CallTarget.ANY_BROKER));
     }
 
     /** Calls to a broker, whichever way it is reached at the time of each call. */
@@ -159,14 +151,14 @@ public final class Connections {
         ClusterView.Broker broker = view.brokers().get(brokerId);
         List<ServerAddress> addresses = broker == null ? List.of() : addressesOf(broker);
         for (ServerAddress address : addresses) {
-            if (mayReach(address, brokerId)) {
+            if (connection(address).mayLeadTo(brokerId)) {
                 return connection(address).newCall(target, method, options);
             }
+            retryInBackground(address, target);
         }
 
-        List<BrokerConnection> connected = connections.values().stream()
-                .filter(connection -> connection.isReady() && !connection.leadsToOtherCluster())
-                .toList();
+        List<BrokerConnection> connected =
+                connections.values().stream().filter(BrokerConnection::isUsable).toList();
         for (BrokerConnection connection : connected) {
             if (connection.leadsTo(brokerId)) {
                 return connection.newCall(target, method, options);
@@ -183,19 +175,15 @@ public final class Connections {
                 .newCall(target, method, options);
     }
 
-    /** False if the address has failed, or leads to another broker. It is then tried again for later calls. */
-    private boolean mayReach(ServerAddress address, int brokerId) {
+    /** Tries an address that has failed or leads to another broker again, for the sake of later calls. */
+    private void retryInBackground(ServerAddress address, CallTarget target) {
         BrokerConnection connection = connection(address);
-        if (connection.leadsToOtherThan(brokerId)) {
-            // A bootstrap connection is kept, because it may be the only one that can relay.
-            if (!bootstrap.contains(address)) {
-                connection.resolveAgainIfDue(ClientLoop.nowMs());
-            }
-            return false;
+        if (connection.hasFailed()) {
+            connection.retryIfDue(ClientLoop.nowMs());
+        } else if (!bootstrap.contains(address)) {
+            // A bootstrap connection is left alone, because it may be the only one that can relay.
+            connection.recheckIfDue(target, ClientLoop.nowMs());
         }
-        boolean hasFailed = connection.hasFailed();
-        connection.connect(ClientLoop.nowMs());
-        return !hasFailed;
     }
 
     @SuppressWarnings("unchecked") // The map's key names the method, and with it its types.

@@ -186,6 +186,7 @@ public final class ConsumerRuntime {
                 step(lane, ReaderEvent.Pause.INSTANCE);
                 lanes.remove(partition);
                 byId.values().remove(lane);
+                readFailures.remove(partition);
                 lane.isRemoved = true;
                 flushStreams();
             }

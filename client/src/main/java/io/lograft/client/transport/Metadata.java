@@ -245,7 +245,7 @@ public final class Metadata {
 
         private Watch(ServerAddress address) {
             this.address = address;
-            this.channel = connections.channelAt(address);
+            this.channel = connections.watchChannelAt(address);
             this.call = channel.newCall(MetadataServiceGrpc.getWatchMetadataMethod(), CallOptions.DEFAULT);
         }
 

@@ -7,8 +7,7 @@ import io.grpc.ClientCall;
 import io.grpc.Status;
 import io.lograft.client.core.produce.ProducerBatch;
 import io.lograft.model.Backoff;
-import io.lograft.proto.v1.ListOffsetsRequest;
-import io.lograft.proto.v1.MetadataServiceGrpc;
+import io.lograft.model.Failure;
 import io.lograft.proto.v1.ProduceBatch;
 import io.lograft.proto.v1.ProduceRequest;
 import io.lograft.proto.v1.ProduceResponse;
@@ -31,8 +30,6 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
 
     /** The external and the advertised address may fail before a relay works, and a channel notes its failure a little late. */
     private static final int PROBES_MAX = 6;
-
-    private static final long PROBE_TIMEOUT_MS = 5_000;
 
     private final ProducerRuntime runtime;
     private final int broker;
@@ -69,22 +66,19 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
 
     /** Batches with acks=none are never sent again, so an empty request finds out whether an address leads to the broker. */
     private void probeRoute(ClientLoop loop, int attempt) {
-        Calls.unary(
-                channel,
-                MetadataServiceGrpc.getListOffsetsMethod(),
-                ListOffsetsRequest.getDefaultInstance(),
-                PROBE_TIMEOUT_MS,
-                reply -> loop.execute(() -> {
-                    if (isClosed) {
-                        return;
-                    }
-                    if (reply.failure() != null && reply.failure().code().isRetriable() && attempt < PROBES_MAX) {
-                        loop.schedule(() -> probeRoute(loop, attempt + 1), Backoff.REQUESTS.delayMs(attempt));
-                    } else {
-                        start();
-                        flush();
-                    }
-                }));
+        Calls.probe(channel, failure -> loop.execute(() -> onProbed(loop, attempt, failure)));
+    }
+
+    private void onProbed(ClientLoop loop, int attempt, Failure failure) {
+        if (isClosed) {
+            return;
+        }
+        if (failure != null && failure.code().isRetriable() && attempt < PROBES_MAX) {
+            loop.schedule(() -> probeRoute(loop, attempt + 1), Backoff.REQUESTS.delayMs(attempt));
+        } else {
+            start();
+            flush();
+        }
     }
 
     private void start() {
@@ -183,9 +177,13 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
     @Override
     public void onClose(Status status, io.grpc.Metadata trailers) {
         isClosed = true;
+        Failure failure = Calls.failure(status.asRuntimeException(trailers));
+        if (!outbox.isEmpty()) {
+            runtime.warnIfUnacknowledged(failure);
+        }
         outbox.clear();
         List<Sent> unanswered = List.copyOf(new TreeMap<>(sent).values());
         sent.clear();
-        runtime.streamClosed(this, Calls.failure(status.asRuntimeException(trailers)), unanswered);
+        runtime.streamClosed(this, failure, unanswered);
     }
 }

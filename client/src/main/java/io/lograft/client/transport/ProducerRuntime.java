@@ -40,7 +40,7 @@ public final class ProducerRuntime {
     private static final long FINISH_MS_MIN = 2_000;
 
     /** With acks=none, the last batches may still wait for a route to their broker when the producer is closed. */
-    private static final long FINISH_MS_MAX = 15_000;
+    private static final long FINISH_MS_MAX = 30_000;
 
     private final ClientLoop loop;
     private final Metadata metadata;
@@ -268,7 +268,7 @@ public final class ProducerRuntime {
 
     /**
      * Fails the unacknowledged records, and ends the streams. Where brokers do not answer (acks NONE) nothing but the
-     * end of a stream tells that they have the batches, so that is waited for, for 2 s at most.
+     * end of a stream tells that they have the batches, so that is waited for, for the timeout, within 2 to 30 s.
      */
     public CompletableFuture<Void> close(long timeoutMs) {
         long finishMs = Math.max(FINISH_MS_MIN, Math.min(timeoutMs, FINISH_MS_MAX));
@@ -379,8 +379,14 @@ public final class ProducerRuntime {
 
     /** Without acknowledgements no callback can tell that records are denied, or refused by an overloaded broker. */
     void onUnawaited(Failure failure) {
-        boolean isLoss = failure.code().isDenial() || failure.code() == ErrorCode.BUSY;
-        if (isLoss && !settings.sender().isAnswered() && ClientLoop.nowMs() >= nextWarningMs) {
+        if (failure.code().isDenial() || failure.code() == ErrorCode.BUSY) {
+            warnIfUnacknowledged(failure);
+        }
+    }
+
+    /** Logs that batches did not reach their partition, if acks=none keeps them from being sent again. */
+    void warnIfUnacknowledged(Failure failure) {
+        if (!settings.sender().isAnswered() && ClientLoop.nowMs() >= nextWarningMs) {
             nextWarningMs = ClientLoop.nowMs() + WARN_AGAIN_MS;
             LOG.warn("records without acknowledgements are lost: {}", failure);
         }

@@ -85,6 +85,7 @@ final class BrokerProbe {
             }
             channel.get().resetConnectBackoff();
             ControllerServiceGrpc.newStub(channel.get())
+                    .withOption(PeerChannels.ANY_BROKER, true)
                     .withDeadlineAfter(leftMs, TimeUnit.MILLISECONDS)
                     .probe(ProbeRequest.getDefaultInstance(), new StreamObserver<>() {
                         @Override

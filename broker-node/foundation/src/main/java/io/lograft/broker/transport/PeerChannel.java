@@ -29,7 +29,10 @@ final class PeerChannel extends ManagedChannel {
 
     @Override
     public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
-        return target.get().attachTo(channel.newCall(method, options), reached -> reconnectIfDue());
+        ClientCall<Q, R> call = channel.newCall(method, options);
+        return options.getOption(PeerChannels.ANY_BROKER)
+                ? call
+                : target.get().attachTo(call, reached -> reconnectIfDue());
     }
 
     private void reconnectIfDue() {

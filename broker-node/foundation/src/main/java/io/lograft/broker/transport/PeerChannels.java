@@ -1,5 +1,6 @@
 package io.lograft.broker.transport;
 
+import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.lograft.model.BrokerId;
 import io.lograft.wire.CallTarget;
@@ -15,6 +16,9 @@ import java.util.function.Supplier;
  * old channel is shut down once it is asked for again. Safe for use by several threads.
  */
 public final class PeerChannels implements PeerCalls, AutoCloseable {
+    /** Set this option for a call that wants to learn which process is at a broker's address. Any broker then answers it. */
+    public static final CallOptions.Key<Boolean> ANY_BROKER = CallOptions.Key.createWithDefault("any broker", false);
+
     private record Peer(InetSocketAddress address, ManagedChannel channel) {}
 
     private final Dialer dialer;

@@ -176,7 +176,7 @@ final class ControllerFinder {
             boolean isOther = !clusterId.isEmpty()
                     && !answer.getClusterId().isEmpty()
                     && !answer.getClusterId().equals(clusterId);
-            if (isOther || !place.equals(asked)) {
+            if (isOther || (!isController && !place.equals(asked))) {
                 // The name may have had an outdated IP address, and the broker that it stands for may be the
                 // controller.
                 channels.reconnect(asked);

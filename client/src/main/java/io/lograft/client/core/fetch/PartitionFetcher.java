@@ -74,13 +74,14 @@ public final class PartitionFetcher {
         if (event instanceof ReaderEvent.LeaderIs leaderIs) {
             onLeader(leaderIs, effects);
         } else if (event instanceof ReaderEvent.Seek seek) {
+            readFailures.clear();
             startAt(seek.offset(), seek.lastReadEpoch(), effects);
         } else if (event instanceof ReaderEvent.SeekTo seekTo) {
             lookUp(seekTo.place(), effects);
         } else if (event instanceof ReaderEvent.Found found) {
             onFound(found, effects);
         } else if (event instanceof ReaderEvent.NotFound notFound && notFound.number() == number) {
-            readFailures.lookUpFailed(notFound.failure());
+            onNotFound(notFound.failure());
         } else if (event instanceof ReaderEvent.Fetched fetched) {
             onFetched(fetched);
         } else if (event instanceof ReaderEvent.Refused refused) {
@@ -89,6 +90,8 @@ public final class PartitionFetcher {
             onStreamBroken(broken, nowMs, effects);
         } else if (event instanceof ReaderEvent.Pause) {
             stop(State.IDLE, effects);
+            readFailures.paused(nowMs);
+            wakeWhenFailureExpires(nowMs, effects);
         } else if (event instanceof ReaderEvent.Resume resume) {
             startAt(resume.offset(), lastReadEpoch, effects);
         }
@@ -113,6 +116,7 @@ public final class PartitionFetcher {
         if (leader != NO_LEADER) {
             // A new leader may learn of its role a moment after the client, which must not cost a long pause.
             failures = 0;
+            readFailures.clear();
             blockedUntilMs = Long.MIN_VALUE;
             if (state == State.READING) {
                 stop(State.WAITING, effects);
@@ -123,20 +127,30 @@ public final class PartitionFetcher {
     private void startAt(long newOffset, int newLastReadEpoch, List<ReaderEffect> effects) {
         stop(State.WAITING, effects);
         offset = newOffset;
-        readFailures.clear();
         lastReadEpoch = newLastReadEpoch;
         blockedUntilMs = Long.MIN_VALUE;
     }
 
     private void lookUp(LogPlace place, List<ReaderEffect> effects) {
         stop(State.LOOKING_UP, effects);
+        readFailures.clear();
         effects.add(new ReaderEffect.LookUp(place, number));
     }
 
     private void onFound(ReaderEvent.Found found, List<ReaderEffect> effects) {
         if (state == State.LOOKING_UP && found.number() == number) {
             effects.add(new ReaderEffect.Positioned(found.offset()));
+            readFailures.clear();
             startAt(found.offset(), -1, effects);
+        }
+    }
+
+    /** The search has been retried already, so its failure counts at once. One that is not retriable is thrown instead. */
+    private void onNotFound(Failure failure) {
+        if (failure.code().isRetriable()) {
+            readFailures.reportUntilCleared(failure);
+        } else {
+            readFailures.clear();
         }
     }
 
@@ -161,8 +175,12 @@ public final class PartitionFetcher {
             return;
         }
         assignedTo = NO_LEADER; // The leader has forgotten the partition already.
-        readFailures.fetchFailed(refused.failure(), nowMs);
         ErrorCode code = refused.failure().code();
+        if (code.isRetriable()) {
+            readFailures.fetchFailed(refused.failure(), nowMs);
+        } else {
+            readFailures.clear();
+        }
         if (code == ErrorCode.OFFSET_OUT_OF_RANGE && outOfRange != null) {
             lookUp(LogPlace.at(outOfRange), effects);
         } else if (code.isRetriable() || code.isDenial()) {
@@ -202,12 +220,16 @@ public final class PartitionFetcher {
         failures++;
         blockedUntilMs = nowMs + Backoff.REQUESTS.delayMs(failures);
         effects.add(new ReaderEffect.WakeAt(blockedUntilMs));
-        if (readFailure(nowMs) != null) {
-            // If the retry works and no records come, only the time shows that the failure is over.
-            effects.add(new ReaderEffect.WakeAt(nowMs + ReadFailures.RECOVERED_MS));
-        }
+        wakeWhenFailureExpires(nowMs, effects);
         if (failures % FAILURES_TO_SUSPECT == 0) {
             effects.add(new ReaderEffect.SuspectBroker(leader));
+        }
+    }
+
+    /** If the next attempt works and no records come, only the time shows that the failure is over. */
+    private void wakeWhenFailureExpires(long nowMs, List<ReaderEffect> effects) {
+        if (readFailure(nowMs) != null) {
+            effects.add(new ReaderEffect.WakeAt(nowMs + ReadFailures.RECOVERED_MS));
         }
     }
 
@@ -219,9 +241,6 @@ public final class PartitionFetcher {
         }
         number++;
         state = next;
-        if (next != State.WAITING) {
-            readFailures.clear();
-        }
     }
 
     private void assignIfPossible(long nowMs, List<ReaderEffect> effects) {

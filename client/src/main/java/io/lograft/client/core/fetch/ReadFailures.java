@@ -4,11 +4,12 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 
 /**
- * Decides when the retried failures of one partition mean that it cannot be read. A failure of storage counts at once.
- * Others are normal during a failover, so they count only when they last. Owned by: client loop.
+ * Decides when the failures that a reader retries mean that it cannot read. A failure of storage counts at once. Others are
+ * normal during a failover, so they count only when they keep recurring. A warning follows once {@link
+ * io.lograft.client.core.WarningSchedule} has seen them count for a while. Owned by: client loop.
  */
-final class ReadFailures {
-    static final long LASTING_MS = 3_000;
+public final class ReadFailures {
+    static final long RECURRING_MS = 3_000;
 
     /**
      * A broker does not confirm a position at the end of a log. So reading is taken to work when nothing has failed for this
@@ -16,40 +17,42 @@ final class ReadFailures {
      */
     static final long RECOVERED_MS = 4_000;
 
-    private Failure last;
+    /** Null while the failures do not count yet. */
+    private Failure reported;
+
     private long firstMs;
-    private long lastMs;
-    private boolean isOfLookUp;
+    private long expiresMs = Long.MIN_VALUE;
 
     /** Records that a fetch was refused, or that its stream broke. */
-    void fetchFailed(Failure failure, long nowMs) {
-        if (last == null || nowMs - lastMs >= RECOVERED_MS) {
+    public void fetchFailed(Failure failure, long nowMs) {
+        if (nowMs >= expiresMs) {
             firstMs = nowMs;
         }
-        last = failure;
-        lastMs = nowMs;
+        if (failure.code() == ErrorCode.REMOTE_STORAGE_UNAVAILABLE || failure.code() == ErrorCode.STORAGE_ERROR) {
+            reportUntilCleared(failure);
+        } else {
+            reported = nowMs - firstMs >= RECURRING_MS ? failure : null;
+            expiresMs = nowMs + RECOVERED_MS;
+        }
     }
 
-    /** Records that the search for an offset has failed. It has been retried already, so it counts until it succeeds. */
-    void lookUpFailed(Failure failure) {
-        last = failure;
-        isOfLookUp = true;
+    /** Records a failure whose end the reader will notice, because an answer is due. */
+    void reportUntilCleared(Failure failure) {
+        reported = failure;
+        expiresMs = Long.MAX_VALUE;
+    }
+
+    /** Records that the reader stops retrying. A slow application pauses all the time, so a short pause changes nothing. */
+    void paused(long nowMs) {
+        expiresMs = Math.min(expiresMs, nowMs + RECOVERED_MS);
     }
 
     void clear() {
-        last = null;
-        isOfLookUp = false;
+        expiresMs = Long.MIN_VALUE;
     }
 
-    /** Returns why the partition cannot be read, or null. */
-    Failure current(long nowMs) {
-        if (last == null || last.code().isDenial()) {
-            // A denial is thrown to the application.
-            return null;
-        }
-        boolean isOfStorage =
-                last.code() == ErrorCode.REMOTE_STORAGE_UNAVAILABLE || last.code() == ErrorCode.STORAGE_ERROR;
-        boolean isLasting = lastMs - firstMs >= LASTING_MS && nowMs - lastMs < RECOVERED_MS;
-        return isOfStorage || isOfLookUp || isLasting ? last : null;
+    /** Returns why the reader cannot read, or null. */
+    public Failure current(long nowMs) {
+        return nowMs < expiresMs ? reported : null;
     }
 }

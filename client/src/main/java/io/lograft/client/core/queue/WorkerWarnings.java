@@ -1,6 +1,7 @@
 package io.lograft.client.core.queue;
 
 import io.lograft.client.core.WarningSchedule;
+import io.lograft.client.core.fetch.ReadFailures;
 import io.lograft.model.Failure;
 import io.lograft.model.TopicPartition;
 import java.util.HashMap;
@@ -13,16 +14,10 @@ import java.util.TreeMap;
  * records of one do not hide the failures of another. Owned by: client loop.
  */
 public final class WorkerWarnings {
-    /** A busy worker asks no leader, so an old failure may be over. Only failures that recur for this long count. */
-    private static final long LASTING_MS = 3_000;
-
     private final String queue;
     private final WarningSchedule schedule = new WarningSchedule();
-    private final Map<Integer, FailureRun> failuresByLeader = new HashMap<>();
+    private final Map<Integer, ReadFailures> failuresByLeader = new HashMap<>();
     private List<TopicPartition> leaderless = List.of();
-
-    /** The failures of one leader since its last good answer. */
-    private record FailureRun(long firstMs, long lastMs, Failure last) {}
 
     public WorkerWarnings(String queue) {
         this.queue = queue;
@@ -38,8 +33,7 @@ public final class WorkerWarnings {
 
     /** Records a failure that the worker retries. */
     public void failed(int leader, Failure failure, long nowMs) {
-        FailureRun before = failuresByLeader.get(leader);
-        failuresByLeader.put(leader, new FailureRun(before == null ? nowMs : before.firstMs(), nowMs, failure));
+        failuresByLeader.computeIfAbsent(leader, id -> new ReadFailures()).fetchFailed(failure, nowMs);
     }
 
     /** Records that a leader has served all of its partitions. */
@@ -50,11 +44,12 @@ public final class WorkerWarnings {
     /** Returns the warnings that are due. Call it about once a second. */
     public List<String> due(long nowMs) {
         Map<String, String> problems = new TreeMap<>();
-        failuresByLeader.forEach((leader, run) -> {
-            if (run.lastMs() - run.firstMs() >= LASTING_MS) {
+        failuresByLeader.forEach((leader, failures) -> {
+            Failure failure = failures.current(nowMs);
+            if (failure != null) {
                 problems.put(
                         "broker " + leader,
-                        "queue " + queue + " gives no records at broker " + leader + ", retrying: " + run.last());
+                        "queue " + queue + " gives no records at broker " + leader + ", retrying: " + failure);
             }
         });
         leaderless.forEach(partition ->

@@ -97,7 +97,7 @@ class PartitionFetcherTest {
         reader.on(new ReaderEvent.LeaderIs(1, 5), 0, effects);
         reader.on(new ReaderEvent.Seek(100, -1), 0, effects);
 
-        for (long nowMs = 0; nowMs <= ReadFailures.LASTING_MS; nowMs += 1_000) {
+        for (long nowMs = 0; nowMs <= ReadFailures.RECURRING_MS; nowMs += 1_000) {
             assertThat(reader.readFailure(nowMs)).isNull();
             reader.on(ReaderEvent.Wake.INSTANCE, nowMs, effects);
             reader.on(
@@ -108,7 +108,7 @@ class PartitionFetcherTest {
                     effects);
         }
 
-        long overMs = ReadFailures.LASTING_MS + ReadFailures.RECOVERED_MS;
+        long overMs = ReadFailures.RECURRING_MS + ReadFailures.RECOVERED_MS;
         assertThat(reader.readFailure(overMs - 1)).isEqualTo(failure);
         assertThat(effects).contains(new ReaderEffect.WakeAt(overMs));
         assertThat(reader.readFailure(overMs)).as("a quiet partition").isNull();
@@ -129,5 +129,21 @@ class PartitionFetcherTest {
         assertThat(reader.readFailure(19_000)).isEqualTo(BROKEN);
         reader.on(new ReaderEvent.Found(reader.number(), 7), 19_000, effects);
         assertThat(reader.readFailure(19_000)).isNull();
+    }
+
+    @Test
+    void aFailureOutlastsShortPausesButNotItsLeader() {
+        PartitionFetcher reader = new PartitionFetcher(null, 0);
+        List<ReaderEffect> effects = new ArrayList<>();
+        reader.on(new ReaderEvent.LeaderIs(1, 5), 0, effects);
+        for (long nowMs = 0; nowMs <= 6_000; nowMs += 2_000) {
+            reader.on(new ReaderEvent.Resume(100), nowMs, effects);
+            reader.on(new ReaderEvent.StreamBroken(1, BROKEN), nowMs, effects);
+            reader.on(ReaderEvent.Pause.INSTANCE, nowMs, effects);
+        }
+
+        assertThat(reader.readFailure(7_000)).isEqualTo(BROKEN);
+        reader.on(new ReaderEvent.LeaderIs(2, 6), 7_000, effects);
+        assertThat(reader.readFailure(7_000)).isNull();
     }
 }

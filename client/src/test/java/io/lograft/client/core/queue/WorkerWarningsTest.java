@@ -29,6 +29,7 @@ class WorkerWarningsTest {
 
     @Test
     void aFailureThatABusyWorkerHasNotRetriedIsNotTold() {
+        warnings.failed(1, BROKEN, -3_000);
         warnings.failed(1, BROKEN, 0);
 
         assertThat(duringAMinute(nowMs -> {})).isEmpty();
@@ -36,8 +37,7 @@ class WorkerWarningsTest {
 
     @Test
     void aPartitionWithoutALeaderIsToldInsteadOfItsFormerLeader() {
-        warnings.failed(1, BROKEN, -10_000);
-        warnings.failed(1, BROKEN, 0);
+        warnings.failed(1, new Failure(ErrorCode.STORAGE_ERROR, "the disk has failed"), 0);
         warnings.assign(Map.of(PARTITION, -1));
 
         assertThat(duringAMinute(nowMs -> {})).containsExactly("partition mails-0 has no leader; waiting for one");

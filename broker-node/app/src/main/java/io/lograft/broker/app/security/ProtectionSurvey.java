@@ -37,7 +37,9 @@ final class ProtectionSurvey implements AutoCloseable {
                         voters.put(voter.broker(), InetSocketAddress.createUnresolved(voter.host(), voter.grpcPort())));
         ImageFacts facts = new ImageFacts(image);
         channels = new PeerChannels(
-                transport, broker -> facts.address(broker).or(() -> Optional.ofNullable(voters.get(broker))));
+                transport,
+                () -> image.get().clusterId(),
+                broker -> facts.address(broker).or(() -> Optional.ofNullable(voters.get(broker))));
     }
 
     /** Each answer by itself; empty for a broker that gives none, which the cluster's health tells of. */
