@@ -13,6 +13,7 @@ missing_packages() {
   type -P kcat > /dev/null || echo kcat
   type -P openssl > /dev/null || echo openssl
   type -P curl > /dev/null || echo curl
+  type -P jq > /dev/null || echo jq
   ! wants packaging || type -P systemd-analyze > /dev/null || echo systemd
   type -P shellcheck > /dev/null || echo shellcheck
   examples/python-with grpc google.protobuf > /dev/null && type -P grpc_python_plugin > /dev/null \
@@ -53,7 +54,16 @@ install_programs() {
   fi
   if wants_kdc; then unpack_kdc; fi
   if wants clients; then unpack_shipper; fi
+  if wants commands; then install_grpcurl; fi
   need_node
+}
+
+# For the commands of the guides. Its versions spell the fields of an answer differently.
+install_grpcurl() {
+  if [[ ! -x target/grpcurl/bin/grpcurl ]] && type -P micromamba > /dev/null; then
+    echo "Installing grpcurl …"
+    micromamba create -y -q -p "$PWD/target/grpcurl" -c conda-forge grpcurl=1.9.3 > /dev/null
+  fi
 }
 
 # MIT's Kerberos server. Unpacked and not installed, as its packages would start servers.
@@ -144,7 +154,7 @@ hosts_are_possible() {
 tags_to_leave_out() {
   local tags=none program
   if ! hosts_are_possible; then
-    echo "Left out: tests of network faults and of a full disk. They need root, network namespaces, iproute2 and iptables." >&2
+    echo "Left out: tests of network faults, of a full disk and of the default ports. They need root, network namespaces, iproute2 and iptables." >&2
     tags+=,root
   fi
   if (($(node -p 'parseInt(process.versions.node).toString()') < 20)); then

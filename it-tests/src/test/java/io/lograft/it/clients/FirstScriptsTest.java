@@ -8,6 +8,7 @@ import io.lograft.client.LograftOptions;
 import io.lograft.client.NewTopic;
 import io.lograft.client.ProducerRecord;
 import io.lograft.it.fixtures.ClusterProcesses;
+import io.lograft.it.fixtures.InstalledPackages;
 import io.lograft.it.fixtures.Operator;
 import io.lograft.it.fixtures.Shell;
 import java.nio.file.Files;
@@ -40,11 +41,8 @@ class FirstScriptsTest {
 
     @BeforeAll
     static void installThePackages() throws Exception {
-        python = output("examples/python-with", "grpc", "google.protobuf", "pip");
-        String wheel = output("client/python/build", folder.resolve("built").toString());
-        String archive = output("client/node/build", folder.resolve("built").toString());
-        output(python, "-m", "pip", "install", "--no-index", "--no-deps", "--target=" + folder, wheel);
-        output("npm", "install", "--prefix=" + folder, "--prefer-offline", "--ignore-scripts", "--no-audit", archive);
+        python = InstalledPackages.python(folder);
+        InstalledPackages.node(folder);
     }
 
     @ParameterizedTest

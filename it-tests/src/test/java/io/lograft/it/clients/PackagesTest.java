@@ -8,6 +8,7 @@ import io.lograft.client.LograftOptions;
 import io.lograft.client.queue.NewQueue;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Eventually;
+import io.lograft.it.fixtures.InstalledPackages;
 import io.lograft.it.fixtures.Operator;
 import io.lograft.it.fixtures.Shell;
 import io.lograft.it.released.Release;
@@ -125,20 +126,10 @@ class PackagesTest {
     }
 
     private void install() throws Exception {
-        interpreter = output("examples/python-with", "grpc", "google.protobuf", "pip");
         pythonFolder = Files.createDirectory(root.resolve("python"));
         nodeFolder = Files.createDirectory(root.resolve("node"));
-        String wheel = output("client/python/build", root.resolve("built").toString());
-        String archive = output("client/node/build", root.resolve("built").toString());
-        output(interpreter, "-m", "pip", "install", "--no-index", "--no-deps", "--target=" + pythonFolder, wheel);
-        output(
-                "npm",
-                "install",
-                "--prefix=" + nodeFolder,
-                "--prefer-offline",
-                "--ignore-scripts",
-                "--no-audit",
-                archive);
+        interpreter = InstalledPackages.python(pythonFolder);
+        InstalledPackages.node(nodeFolder);
     }
 
     @Test
@@ -214,9 +205,5 @@ class PackagesTest {
         Program program = new Program(folder, builder.start());
         programs.add(program);
         return program;
-    }
-
-    private static String output(String... command) throws IOException, InterruptedException {
-        return Shell.inRoot().run(WAIT, command).orFail().strip();
     }
 }

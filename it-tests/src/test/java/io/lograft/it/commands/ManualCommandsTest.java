@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the {@code sh} blocks of the README and of the start and operations pages. A {@code bash} block needs other machines or
+ * Runs the {@code sh} blocks of the start and operations pages. A {@code bash} block needs other machines or
  * the reader's own values, so {@code DocumentedCommandsTest} only parses it.
  */
 @Tag("commands")
@@ -52,13 +52,12 @@ class ManualCommandsTest {
     }
 
     @Test
-    void theRecordOfTheReadmeSurvivesANewDiskAndEveryRestore() throws Exception {
-        // The first block has the quickstart, which the other test runs, and the tests themselves.
-        List<Step> readme = ManualReader.steps("README.md").stream()
-                .dropWhile(step -> !step.line().contains("local start"))
-                .toList();
-        followUpToTheStop(readme);
-
+    void aRecordSurvivesANewDiskAndEveryRestore() throws Exception {
+        reader.type("""
+                bin/lograft local start --brokers 3
+                bin/lograft topic create orders --partitions 6 --replicas 3
+                echo "42:two coffees" | bin/lograft produce orders --key-separator :
+                """).orFail();
         for (String page : RECOVERY) {
             follow(page);
             assertThat(reader.type("bin/lograft consume orders --from-beginning --until-end")
@@ -66,7 +65,7 @@ class ManualCommandsTest {
                     .as("after " + page)
                     .isEqualTo("two coffees\n");
         }
-        reader.follow(readme.getLast());
+        reader.type("bin/lograft local stop").orFail();
     }
 
     @Test

@@ -243,7 +243,8 @@ public final class Hosts implements AutoCloseable {
         return PREFIX + network + "-hub";
     }
 
-    String namespace(int host) {
+    /** The name of the host's network namespace. */
+    public String namespace(int host) {
         return PREFIX + network + "-host" + host;
     }
 
