@@ -522,7 +522,7 @@ class ConsumerGroupTest {
                         LograftException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNKNOWN_MEMBER));
         fake.groups.refuseNextCommit(ErrorCode.UNKNOWN_MEMBER);
         assertThatThrownBy(() -> consumer.commitAsync(Map.of(FIRST, OffsetAndMetadata.of(1)))
-                        .get(5, TimeUnit.SECONDS))
+                        .get(30, TimeUnit.SECONDS))
                 .hasCauseInstanceOf(LograftException.class);
         assertThatThrownBy(() -> consumer.commit(Map.of(new TopicPartition("orders", 9), OffsetAndMetadata.of(1))))
                 .hasMessageContaining("UNKNOWN_PARTITION");

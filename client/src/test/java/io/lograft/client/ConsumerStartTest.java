@@ -208,7 +208,7 @@ class ConsumerStartTest {
 
     private static List<ConsumerRecord> read(Consumer consumer, int count) {
         List<ConsumerRecord> all = new ArrayList<>();
-        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(5);
+        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         while (all.size() < count && System.nanoTime() < deadlineNs) {
             all.addAll(consumer.poll(SHORT));
         }

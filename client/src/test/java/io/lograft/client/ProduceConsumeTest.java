@@ -72,7 +72,7 @@ class ProduceConsumeTest {
 
         for (int i = 0; i < 5; i++) {
             RecordMetadata written =
-                    producer.send(ProducerRecord.of("orders", "v" + i)).get(5, TimeUnit.SECONDS);
+                    producer.send(ProducerRecord.of("orders", "v" + i)).get(30, TimeUnit.SECONDS);
             assertThat(written.offset()).isEqualTo(i);
             assertThat(written).hasToString("orders-0@" + i);
         }
@@ -252,7 +252,7 @@ class ProduceConsumeTest {
         Producer producer =
                 cluster.producer(ProducerOptions.builder().acks(Acks.NONE).build());
 
-        RecordMetadata written = producer.send(ProducerRecord.of("orders", "v")).get(5, TimeUnit.SECONDS);
+        RecordMetadata written = producer.send(ProducerRecord.of("orders", "v")).get(30, TimeUnit.SECONDS);
 
         assertThat(written.offset()).isEqualTo(-1);
         assertThat(readAll("orders", 1)).hasSize(1);

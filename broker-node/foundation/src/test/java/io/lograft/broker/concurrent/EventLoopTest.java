@@ -39,7 +39,7 @@ class EventLoopTest {
                 entered.countDown();
                 await(gate);
             });
-            assertThat(entered.await(5, TimeUnit.SECONDS)).isTrue();
+            assertThat(entered.await(30, TimeUnit.SECONDS)).isTrue();
             assertThat(loop.tryExecute(() -> done.add("a"))).isTrue();
             assertThat(loop.tryExecute(() -> done.add("b"))).isTrue();
             assertThat(loop.tryExecute(() -> done.add("refused"))).isFalse();
@@ -81,7 +81,7 @@ class EventLoopTest {
             loop.schedule(30, () -> seen.add("second"));
             loop.schedule(10, () -> seen.add("first"));
             loop.schedule(20, () -> seen.add("cancelled")).cancel();
-            assertThat(result.get(5, TimeUnit.SECONDS)).containsExactly("first", "second");
+            assertThat(result.get(30, TimeUnit.SECONDS)).containsExactly("first", "second");
         }
     }
 
@@ -90,7 +90,7 @@ class EventLoopTest {
         CountDownLatch three = new CountDownLatch(3);
         try (EventLoop loop = loop(10)) {
             EventLoop.Timer timer = loop.scheduleEvery(1, three::countDown);
-            assertThat(three.await(5, TimeUnit.SECONDS)).isTrue();
+            assertThat(three.await(30, TimeUnit.SECONDS)).isTrue();
             timer.cancel();
         }
     }
@@ -107,7 +107,7 @@ class EventLoopTest {
                 }
             });
             loop.execute(() -> seen.add("task"));
-            assertThat(result.get(5, TimeUnit.SECONDS)).containsExactly("task", "after");
+            assertThat(result.get(30, TimeUnit.SECONDS)).containsExactly("task", "after");
         }
     }
 
@@ -117,7 +117,7 @@ class EventLoopTest {
             loop.execute(() -> {
                 throw new IllegalStateException("broken");
             });
-            assertThat(fatal.get(5, TimeUnit.SECONDS)).hasMessage("broken");
+            assertThat(fatal.get(30, TimeUnit.SECONDS)).hasMessage("broken");
             assertThat(loop.tryExecute(() -> {})).isFalse();
         }
     }

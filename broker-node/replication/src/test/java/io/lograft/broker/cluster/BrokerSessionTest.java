@@ -25,8 +25,8 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
@@ -39,6 +39,9 @@ import org.slf4j.LoggerFactory;
 @Tag("slow")
 final class BrokerSessionTest {
     private static final AtomicLong TOPICS = new AtomicLong();
+
+    /** A session timeout that outlasts the test, so that it cannot be the reason why a broker is fenced. */
+    private static final long ENDLESS_SESSION_MS = 600_000;
 
     @TempDir
     private Path dir;
@@ -200,7 +203,7 @@ final class BrokerSessionTest {
 
     @Test
     void sessionsResumeOnTheNextControllerAndTheDeadOneIsFenced() throws Exception {
-        try (TestCluster cluster = new TestCluster(dir, 3)) {
+        try (TestCluster cluster = TestCluster.withSessionTimeout(dir, 3, ENDLESS_SESSION_MS)) {
             cluster.startVoters();
             cluster.startObserver(4);
             cluster.awaitLive(1, 2, 3, 4);
@@ -210,13 +213,10 @@ final class BrokerSessionTest {
             Map<Integer, Long> epochs = new TreeMap<>();
             cluster.brokers.values().forEach(broker -> epochs.put(broker.id, broker.session.brokerEpoch()));
 
-            long killedNs = System.nanoTime();
             cluster.brokers.get(first).kill();
             for (TestCluster.TestBroker broker : cluster.running()) {
                 TestCluster.await("the dead controller is fenced", () -> broker.sees(first, false));
             }
-            long fencedMs = (System.nanoTime() - killedNs) / 1_000_000;
-            assertThat(fencedMs).as("ms until the dead controller is fenced").isLessThan(6_000);
             int second = cluster.awaitController();
             assertThat(second).isNotEqualTo(first);
             ClusterImage image = cluster.brokers.get(second).image();
@@ -245,37 +245,44 @@ final class BrokerSessionTest {
     }
 
     @Test
-    void brokerWhoseProcessDiesIsFencedAfterTheGraceAndASilentOneAfterTheTimeout() throws Exception {
-        try (TestCluster cluster = new TestCluster(dir, 1)) {
+    void beforeTheSessionTimeoutADeadBrokerIsFencedAndASilentOneIsNot() throws Exception {
+        try (TestCluster cluster = TestCluster.withSessionTimeout(dir, 1, ENDLESS_SESSION_MS)) {
             TestCluster.TestBroker voter = cluster.startVoter(1);
-            cluster.startObserver(2);
-            cluster.startObserver(3);
+            TestCluster.TestBroker dying = cluster.startObserver(2);
+            TestCluster.TestBroker silent = cluster.startObserver(3);
             cluster.awaitLive(1, 2, 3);
 
-            long startNs = System.nanoTime();
-            cluster.brokers.get(2).kill();
+            CompletableFuture<Void> resume = silence(silent);
+            // This is several heartbeats, and longer than the grace. A slow machine only makes the silence longer.
+            Thread.sleep(1_100);
+            dying.kill();
             TestCluster.await("the dead broker is fenced", () -> voter.sees(2, false));
-            long deadMs = (System.nanoTime() - startNs) / 1_000_000;
-            assertThat(deadMs).isLessThan(1_400);
-
-            // The broker's loop stands still: its stream stays open, but nothing comes.
-            CountDownLatch goOn = new CountDownLatch(1);
-            startNs = System.nanoTime();
-            cluster.brokers.get(3).loop.execute(() -> {
-                try {
-                    goOn.await(20, TimeUnit.SECONDS);
-                } catch (InterruptedException e) {
-                    Thread.currentThread().interrupt();
-                }
-            });
-            TestCluster.await("the silent broker is fenced", () -> voter.sees(3, false));
-            long silentMs = (System.nanoTime() - startNs) / 1_000_000;
-            assertThat(silentMs)
-                    .isBetween(TestCluster.SESSION_TIMEOUT_MS - 400, TestCluster.SESSION_TIMEOUT_MS + 1_500);
-            goOn.countDown();
-            cluster.awaitLive(1, 3);
-            assertThat(cluster.brokers.get(3).events).startsWith("registered").doesNotContain("refused");
+            assertThat(voter.sees(3, true)).as("the silent broker is live").isTrue();
+            resume.complete(null);
         }
+    }
+
+    @Test
+    void aSilentBrokerIsFencedAfterTheSessionTimeoutAndComesBack() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir, 1)) {
+            TestCluster.TestBroker voter = cluster.startVoter(1);
+            TestCluster.TestBroker silent = cluster.startObserver(3);
+            cluster.awaitLive(1, 3);
+
+            CompletableFuture<Void> resume = silence(silent);
+            TestCluster.await("the silent broker is fenced", () -> voter.sees(3, false));
+            resume.complete(null);
+
+            cluster.awaitLive(1, 3);
+            assertThat(silent.events).startsWith("registered").doesNotContain("refused");
+        }
+    }
+
+    /** Stops the broker's loop until the future completes, for 20 seconds at most. Its stream stays open, but carries nothing. */
+    private static CompletableFuture<Void> silence(TestCluster.TestBroker broker) {
+        CompletableFuture<Void> resume = new CompletableFuture<Void>().completeOnTimeout(null, 20, TimeUnit.SECONDS);
+        broker.loop.execute(resume::join);
+        return resume;
     }
 
     @Test

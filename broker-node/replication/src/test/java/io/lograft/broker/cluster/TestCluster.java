@@ -46,7 +46,7 @@ import java.util.function.Function;
 /** Brokers without logs in this JVM: the quorum, the controller's service and the session of each, on loopback. */
 final class TestCluster implements AutoCloseable {
     private static final long DEADLINE_MS = 90_000;
-    static final long SESSION_TIMEOUT_MS = 1_500;
+    private static final long SESSION_TIMEOUT_MS = 1_500;
     /** So many lost replicas are told of in one command. */
     static final int LOST_MAX = 3;
 

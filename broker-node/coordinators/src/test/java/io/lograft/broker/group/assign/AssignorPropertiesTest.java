@@ -2,8 +2,10 @@ package io.lograft.broker.group.assign;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -19,6 +21,7 @@ import java.util.TreeSet;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** What holds of assignors for any group; thousands of random ones. */
 class AssignorPropertiesTest {
@@ -225,8 +228,11 @@ class AssignorPropertiesTest {
         }
     }
 
+    /** Each search and each move allocates, so the allocated bytes count the steps, however busy the machine is. */
     @Test
-    void aHundredMembersAndAThousandPartitionsTakeWellUnderASecond() {
+    @Timeout(60)
+    void aHundredMembersAndAThousandPartitionsTakeLittleWork() {
+        ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
         SortedMap<TopicId, Integer> counts = new TreeMap<>();
         for (int i = 0; i < 20; i++) {
             counts.put(Inputs.topic(i), 50);
@@ -236,10 +242,15 @@ class AssignorPropertiesTest {
                 Inputs.mixed(new Random(1), 100, counts),
                 Inputs.withRandomHoldings(new Random(2), Inputs.mixed(new Random(1), 100, counts)))) {
             for (CoordinatorAssignor assignor : CoordinatorAssignor.ALL) {
-                long beganNs = System.nanoTime();
+                // The first call also loads classes.
                 assertThat(assignor.assign(input)).hasSize(100);
-                long tookMs = (System.nanoTime() - beganNs) / 1_000_000;
-                assertThat(tookMs).as("%s, cold, in ms", assignor.name()).isLessThan(500);
+                long beforeBytes = threads.getCurrentThreadAllocatedBytes();
+                SortedMap<String, SortedSet<PartitionId>> assigned = assignor.assign(input);
+                long allocatedBytes = threads.getCurrentThreadAllocatedBytes() - beforeBytes;
+                assertThat(assigned).hasSize(100);
+                assertThat(allocatedBytes)
+                        .as("bytes that %s allocates", assignor.name())
+                        .isBetween(1L, 4L << 20);
             }
         }
     }
