@@ -1,5 +1,10 @@
-# One entry for everything, the same for a person and for continuous integration (bin/test).
+# The targets of Lograft's build. As root on Debian or Ubuntu, they install JDK 25 and Maven if those are missing.
 #
+#   make                  print this list, and do nothing else
+#   make test             the quick run (bin/test --help lists the other runs)
+#   make fmt              format the Java code
+#   make clean            remove what was built
+#   make hunt MINUTES=30  the seeded tests with fresh seeds and cores
 #   make check            compile with Error Prone, linters, rules, unit tests
 #   make sim SEED=42      replay one run of the simulator; SEEDS=1000 runs that many fresh ones
 #   make sim-combined     only the simulation of all features together, with SEED or SEEDS as well
@@ -30,13 +35,19 @@
 
 MVN := mvn -B -q -Dtests.all=true
 PRODUCT := $(MVN) -T 2 -Dmaven.test.skip=true
+ifneq ($(filter-out help,$(MAKECMDGOALS)),)
 export JAVA_HOME := $(shell bin/lograft --build-tools)
+endif
 VERSION := $(shell sed -n 's|^  <version>\(.*\)</version>|\1|p' pom.xml)
 COMMA := ,
 SEED_OR_FRESH := $(or $(SEED),$(shell date +%s))
+SIM_SEEDS := $(if $(SEED),-Dtests.seed=$(SEED)) $(if $(SEEDS),-Dtests.seeds=$(SEEDS) -Dtests.first.seed=$(shell date +%s)000000)
 QUIET_IF_NONE := -Dsurefire.failIfNoSpecifiedTests=false
 
-.PHONY: dist deb install install-test fmt check test sim sim-combined model it it-large kafka-suite soak formation fuzz bench profile proto-lint conformance docker-image clean damage
+.PHONY: help hunt dist deb install install-test fmt check test sim sim-combined model it it-large kafka-suite soak formation fuzz bench profile proto-lint conformance docker-image clean damage
+
+help:
+	@sed -n '1,/^$$/s/^# \{0,1\}//p' Makefile
 
 dist:
 	packaging/dist
@@ -74,18 +85,21 @@ check:
 test:
 	bin/test
 
+hunt:
+	bin/test hunt $(or $(MINUTES),30)
+
 sim:
-	$(MVN) test -pl broker-node/simulation -am -Dtest='*Simulation*' $(QUIET_IF_NONE) $(if $(SEED),-Dsim.seed=$(SEED)) $(if $(SEEDS),-Dsim.seeds=$(SEEDS))
+	$(MVN) test -pl broker-node/simulation -am -Dtest='*Simulation*' $(QUIET_IF_NONE) $(SIM_SEEDS)
 
 sim-combined:
-	$(MVN) test -pl broker-node/simulation -am -Dtest=CombinedSimulationTest $(QUIET_IF_NONE) $(if $(SEED),-Dsim.seed=$(SEED)) $(if $(SEEDS),-Dsim.seeds=$(SEEDS))
+	$(MVN) test -pl broker-node/simulation -am -Dtest=CombinedSimulationTest $(QUIET_IF_NONE) $(SIM_SEEDS)
 
 model:
 	docs/model/check.sh
 
 it:
 	$(MVN) -DskipTests package -pl cli,client/shaded -am
-	$(MVN) package -pl it-tests -am -Dtest='io.lograft.it.**' $(QUIET_IF_NONE) -Dit.rounds=10 -Dgroup.rounds=10 -Dit.seed=$(SEED_OR_FRESH) \
+	$(MVN) package -pl it-tests -am -Dtest='io.lograft.it.**' $(QUIET_IF_NONE) -Dit.rounds=10 -Dgroup.rounds=10 -Dtests.first.seed=$(SEED_OR_FRESH) \
 		-Dqueue.behind=1000000 -Dtests.excluded=docker,soak,chromium,prometheus,kubernetes,kerberos,seaweedfs,serializers,pyiceberg$(if $(filter-out 0,$(shell id -u)),$(COMMA)root)
 
 kafka-suite:
@@ -93,7 +107,7 @@ kafka-suite:
 
 it-large:
 	$(MVN) package -pl it-tests -am -Dtest=ProcessFaultsTest $(QUIET_IF_NONE) \
-		-Dit.rounds=10 -Dit.records=$(or $(RECORDS),5000000) -Dit.rate=0 -Dit.seed=$(SEED_OR_FRESH)
+		-Dit.rounds=10 -Dit.records=$(or $(RECORDS),5000000) -Dit.rate=0 -Dtests.first.seed=$(SEED_OR_FRESH)
 
 proto-lint:
 	proto/buf/lint
@@ -105,7 +119,7 @@ conformance:
 soak:
 	$(MVN) package -pl it-tests -am -Dtest=$(or $(TESTS),SoakTest$(COMMA)TransactionSoakTest$(COMMA)QueueSoakTest$(COMMA)EverythingSoakTest$(if $(filter 0,$(shell id -u)),$(COMMA)ProductionSoakTest)) \
 		-Dtest.forks=1 -Dtests.excluded=none $(QUIET_IF_NONE) \
-		-Dsoak.minutes=$(or $(MINUTES),30) -Dsoak.seed=$(SEED_OR_FRESH) $(if $(BROKERS),-Dsoak.brokers=$(BROKERS)) $(if $(RATE),-Dsoak.rate=$(RATE))
+		-Dsoak.minutes=$(or $(MINUTES),30) -Dtests.first.seed=$(SEED_OR_FRESH) $(if $(BROKERS),-Dsoak.brokers=$(BROKERS)) $(if $(RATE),-Dsoak.rate=$(RATE))
 
 formation:
 	$(MVN) package -pl it-tests -am -Dtest=FormationTest $(QUIET_IF_NONE) -Dformation.starts=$(or $(STARTS),100) \

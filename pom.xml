@@ -98,11 +98,13 @@
     <application.netty.version>4.1.118.Final</application.netty.version>
     <application.micrometer.version>1.14.4</application.micrometer.version>
     <application.protobuf.version>3.25.5</application.protobuf.version>
-    <!-- JUnit tags that a plain build leaves out, as they need more than a JDK. bin/test runs what it can in its long run. -->
-    <tests.excluded>docker,soak,root,chromium,prometheus,kubernetes,kerberos,seaweedfs,serializers,pyiceberg</tests.excluded>
-    <!-- Which unit tests and which tests with real processes run, as expressions of JUnit tags. bin/test sets them. -->
+    <!-- The JUnit tags of the tests that take an hour or need a prepared machine. "bin/test PART" prepares it, and runs them. -->
+    <tests.demanding>docker,soak,root,chromium,prometheus,kubernetes,kerberos,seaweedfs,serializers,pyiceberg</tests.demanding>
+    <!-- The quick run, as expressions of JUnit tags: the unit tests, the tests with real processes, and what both leave out.
+         The first three profiles select other tests. -->
     <unit.tags>any()|none()</unit.tags>
-    <process.tags>any()|none()</process.tags>
+    <process.tags>quick</process.tags>
+    <tests.excluded>slow,programs,${tests.demanding}</tests.excluded>
     <tests.tags>${unit.tags}</tests.tags>
     <skipTests>false</skipTests>
     <unit.skip>${skipTests}</unit.skip>
@@ -115,6 +117,8 @@
     <!-- Most tests end before the optimising compiler has paid for its CPU time. The code cache is small without it,
          and its default threshold would pause a test's voters for full collections. -->
     <test.compiler.flags>-XX:TieredStopAtLevel=1 -XX:SweeperThreshold=80</test.compiler.flags>
+    <!-- JVM flags for one run. -->
+    <test.extra.flags/>
   </properties>
 
   <dependencyManagement>
@@ -254,6 +258,7 @@
         <version>3.2.0</version>
         <executions>
           <execution>
+            <?m2e ignore?>
             <id>find-jdk</id>
             <goals><goal>select-jdk-toolchain</goal></goals>
             <configuration><version>[25,26)</version></configuration>
@@ -279,9 +284,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <argLine>${test.jvm.flags} ${test.compiler.flags}</argLine>
+          <argLine>${test.jvm.flags} ${test.compiler.flags} ${test.extra.flags}</argLine>
           <forkCount>${test.forks}</forkCount>
-          <systemPropertyVariables><test.fork>$${surefire.forkNumber}</test.fork></systemPropertyVariables>
           <trimStackTrace>false</trimStackTrace>
           <skipTests>${tests.skip}</skipTests>
           <groups>${tests.tags}</groups>
@@ -292,6 +296,33 @@
   </build>
 
   <profiles>
+    <!-- -Dtest=FooTest runs that class whatever its tags are. -->
+    <profile>
+      <id>named-tests</id>
+      <activation><property><name>test</name></property></activation>
+      <properties>
+        <process.tags>any()|none()</process.tags>
+        <tests.excluded>none</tests.excluded>
+      </properties>
+    </profile>
+    <!-- -Dtests.all=true adds the long tests, and gives all tests their full size. -->
+    <profile>
+      <id>long-tests</id>
+      <activation><property><name>tests.all</name><value>true</value></property></activation>
+      <properties>
+        <process.tags>any()|none()</process.tags>
+        <tests.excluded>${tests.demanding}</tests.excluded>
+      </properties>
+    </profile>
+    <!-- bin/test hunt: the tests in which another seed may find another fault. -->
+    <profile>
+      <id>hunt</id>
+      <properties>
+        <unit.tags>seeded</unit.tags>
+        <process.tags>seeded</process.tags>
+        <tests.excluded>programs,${tests.demanding}</tests.excluded>
+      </properties>
+    </profile>
     <!-- bin/test lint: compiler warnings, Error Prone, format and style. They take several times as long as the
          compiler alone, so a user's build goes without. -->
     <profile>

@@ -76,6 +76,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
+            <?m2e ignore?>
             <id>application-libraries</id><phase>generate-test-resources</phase><goals><goal>copy</goal></goals>
             <configuration>
               <outputDirectory>${project.build.directory}/application-libraries</outputDirectory>
@@ -98,6 +99,11 @@
   </build>
 
   <profiles>
+    <!-- bin/test gives a failed class of this module a second attempt, and then decides. So the build must go on. -->
+    <profile>
+      <id>second-attempt</id>
+      <properties><maven.test.failure.ignore>true</maven.test.failure.ignore></properties>
+    </profile>
     <!-- bin/test builds two modules at a time. Beside the simulations a broker might start too slowly, so this module waits for them. -->
     <profile>
       <id>simulations-first</id>

@@ -33,6 +33,13 @@ classes_in() {
     } END { for (name in passed) print name, passed[name], failed[name] }' "$1" | sort
 }
 
+# first_failure_in LOG CLASS: prints the name of the class's first failed test, and the start of its message.
+first_failure_in() {
+  awk -v start="[ERROR] $2" '!found && index($0, start) == 1 { found = 1; print $2; next }
+    found && (/^\tat / || /^\[/ || ++lines > 6) { exit }
+    found && NF { print substr($0, 1, 300) }' "$1"
+}
+
 # failed_kafka_methods LOG: prints a regular expression for those of Kafka's own tests that have failed, or for all if it names none.
 failed_kafka_methods() {
   awk '/^[A-Za-z0-9_]+#[A-Za-z0-9_]+ \([0-9]+ s\): / && !/ s\): passed$/ { names = names (names ? "|" : "") $1 }

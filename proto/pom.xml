@@ -40,7 +40,10 @@
           <checkStaleness>true</checkStaleness>
         </configuration>
         <executions>
-          <execution><goals><goal>compile</goal><goal>compile-custom</goal></goals></execution>
+          <execution>
+            <?m2e execute onConfiguration,onIncremental?>
+            <goals><goal>compile</goal><goal>compile-custom</goal></goals>
+          </execution>
         </executions>
       </plugin>
       <!-- Eclipse's compiler needs about a third of javac's time for the generated classes. The hand-written classes get
@@ -84,7 +87,10 @@
         <executions>
           <execution>
             <id>for-other-tests</id><goals><goal>test-jar</goal></goals>
-            <configuration><includes><include>io/lograft/testing/**</include></includes></configuration>
+            <configuration>
+              <includes><include>io/lograft/testing/**</include></includes>
+              <excludes><exclude>**/*Test.class</exclude><exclude>**/*Test$*.class</exclude></excludes>
+            </configuration>
           </execution>
         </executions>
       </plugin>

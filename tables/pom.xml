@@ -107,6 +107,14 @@
   </build>
 
   <profiles>
+    <!-- A build of the product alone neither downloads nor builds what only the tests need. -->
+    <profile>
+      <id>tests</id>
+      <activation><property><name>maven.test.skip</name><value>!true</value></property></activation>
+      <dependencies>
+        <dependency><groupId>io.lograft</groupId><artifactId>lograft-proto</artifactId><type>test-jar</type><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
     <!-- make release: target/bom.json lists the libraries in target/dist, and those of the command line and the broker. -->
     <profile>
       <id>release</id>

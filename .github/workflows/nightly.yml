@@ -1,4 +1,4 @@
-# The whole suite, and the simulations with fresh seeds. It runs each night, and before a release.
+# The whole suite, and a hunt with fresh seeds. It runs each night, and before a release.
 name: Whole suite
 
 on:
@@ -36,7 +36,7 @@ jobs:
           name: logs
           path: target/*.log
 
-  seeds:
+  hunt:
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     steps:
@@ -47,4 +47,9 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
-      - run: make sim SEEDS=200
+      - run: bin/test hunt 150
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: finds
+          path: target/hunt/*.log

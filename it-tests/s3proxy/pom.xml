@@ -33,6 +33,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
+            <?m2e ignore?>
             <id>server</id><phase>generate-test-resources</phase><goals><goal>copy-dependencies</goal></goals>
             <configuration>
               <outputDirectory>${maven.multiModuleProjectDirectory}/target/s3proxy</outputDirectory>

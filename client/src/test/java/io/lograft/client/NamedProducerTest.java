@@ -7,6 +7,7 @@ import io.lograft.client.fake.FakeCluster;
 import io.lograft.client.fake.Fault;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
+import io.lograft.testing.TestSeeds;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,7 +19,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** That producers with a name write each record once, whatever fails before it, over real connections. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class NamedProducerTest {
-    private static final int SEEDS = Integer.getInteger("named.client.seeds", 40);
+    private static final int SEEDS = 40;
     private static final int RECORDS = 400;
     private static final ProducerOptions IMPATIENT =
             ProducerOptions.builder().blockTimeout(Duration.ofMillis(1)).build();
@@ -45,11 +48,8 @@ class NamedProducerTest {
         fake.close();
     }
 
-    static List<Integer> seeds() {
-        Integer one = Integer.getInteger("named.client.seed");
-        return one != null
-                ? List.of(one)
-                : IntStream.rangeClosed(1, SEEDS).boxed().toList();
+    static LongStream seeds() {
+        return TestSeeds.of(SEEDS).stream();
     }
 
     @Test
@@ -229,7 +229,8 @@ class NamedProducerTest {
      */
     @ParameterizedTest
     @MethodSource("seeds")
-    void eachRecordIsWrittenOnceAndInOrder(int seed) {
+    @Tag("seeded")
+    void eachRecordIsWrittenOnceAndInOrder(long seed) {
         Random random = new Random(seed);
         boolean[] isWritten = new boolean[RECORDS + 1];
         int partitions = 1 + random.nextInt(3);
@@ -266,11 +267,11 @@ class NamedProducerTest {
         }
         for (int partition = 0; partition < partitions; partition++) {
             assertThat(values(new TopicPartition("t", partition)))
-                    .as("partition " + partition + ", -Dnamed.client.seed=" + seed)
+                    .as("partition " + partition + ", -Dtests.seed=" + seed)
                     .isSorted()
                     .doesNotHaveDuplicates();
         }
-        assertThat(values("t", partitions)).as("-Dnamed.client.seed=" + seed).hasSize(RECORDS);
+        assertThat(values("t", partitions)).as("-Dtests.seed=" + seed).hasSize(RECORDS);
     }
 
     private static ProducerOptions smallOptions(Random random) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The public signatures of the SDK against a golden file, so that a change of the API is a visible diff. Run with
- * {@code -Dgolden.rewrite=true} to accept one.
+ * {@code -Dlograft.rewrite=true} to accept one.
  */
 class PublicApiTest {
     private static final Path GOLDEN = Path.of("src/test/resources/golden/client-api.txt");
@@ -29,7 +29,7 @@ class PublicApiTest {
     @Test
     void theSignaturesAreThoseOfTheGoldenFile() throws IOException {
         String present = signatures();
-        if (Boolean.getBoolean("golden.rewrite")) {
+        if (Boolean.getBoolean("lograft.rewrite")) {
             Files.createDirectories(GOLDEN.getParent());
             Files.writeString(GOLDEN, present, StandardCharsets.UTF_8);
         }

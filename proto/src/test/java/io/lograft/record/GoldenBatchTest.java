@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Bytes that Kafka's client once wrote, kept for ever: each file has them in hexadecimal, and below what a reader sees.
- * {@code -Dgolden.rewrite=true} writes files that do not exist yet; delete one to have it written anew.
+ * {@code -Dlograft.rewrite=true} writes files that do not exist yet; delete one to have it written anew.
  */
 class GoldenBatchTest {
 
@@ -125,7 +125,7 @@ class GoldenBatchTest {
 
     private static boolean rewritten(Golden golden) throws IOException {
         Path path = SOURCES.resolve(golden.file());
-        if (!Boolean.getBoolean("golden.rewrite") || Files.exists(path)) {
+        if (!Boolean.getBoolean("lograft.rewrite") || Files.exists(path)) {
             return false;
         }
         byte[] bytes = KafkaOracle.build(golden.sample(), (byte) golden.magic);

@@ -14,6 +14,7 @@ import io.lograft.it.load.KafkaLoad;
 import io.lograft.it.remote.S3Program;
 import io.lograft.it.remote.S3Server;
 import io.lograft.it.security.SecureUser;
+import io.lograft.testing.TestSeeds;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -70,7 +71,7 @@ class EverythingSoakTest {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;
 
-    private final long seed = Long.getLong("soak.seed", 1);
+    private final long seed = TestSeeds.one();
     private final SoakReport report = new SoakReport();
     private FaultSoak soak;
     private CloudVolume volume;

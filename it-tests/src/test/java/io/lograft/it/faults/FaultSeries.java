@@ -7,6 +7,7 @@ import io.lograft.it.fixtures.TestTopic;
 import io.lograft.it.load.KafkaLoad;
 import io.lograft.it.load.LoadShape;
 import io.lograft.it.load.RecordLoad;
+import io.lograft.testing.TestSeeds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -24,7 +25,7 @@ final class FaultSeries {
 
     /** Starts the brokers in this directory, and stops them in the end. */
     static void run(ClusterProcesses brokers, Path directory, List<FaultKind> kinds) throws Exception {
-        long seed = Long.getLong("it.seed", 1);
+        long seed = TestSeeds.one();
         System.out.println("seed " + seed);
         brokers.start(directory);
         ReplicaFiles files;

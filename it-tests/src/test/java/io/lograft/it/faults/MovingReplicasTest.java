@@ -21,6 +21,7 @@ import io.lograft.proto.v1.PartitionDescription;
 import io.lograft.proto.v1.PartitionTarget;
 import io.lograft.proto.v1.ReassignPartitionsRequest;
 import io.lograft.proto.v1.ReassignmentResult;
+import io.lograft.testing.TestSeeds;
 import io.lograft.wire.ErrorCodes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,7 +66,7 @@ class MovingReplicasTest {
 
     @Test
     void nothingIsLostWhileReplicasMove() throws Exception {
-        long seed = Long.getLong("it.seed", 1);
+        long seed = TestSeeds.one();
         System.out.println("seed " + seed);
         random = new Random(seed);
         brokers.start(directory);

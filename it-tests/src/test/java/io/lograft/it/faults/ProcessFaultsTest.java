@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("faults")
 @Tag("quick")
+@Tag("seeded")
 class ProcessFaultsTest {
     private static final List<FaultKind> USUAL =
             List.of(FaultKind.KILL_CONTROLLER, FaultKind.KILL_ALL, FaultKind.PAUSE_LEADER, FaultKind.STOP);

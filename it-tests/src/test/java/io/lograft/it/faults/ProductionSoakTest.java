@@ -17,6 +17,7 @@ import io.lograft.it.schema.RegistryCalls;
 import io.lograft.it.security.SecureUser;
 import io.lograft.it.table.TableWorkers;
 import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.testing.TestSeeds;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.http.HttpClient;
@@ -88,7 +89,7 @@ class ProductionSoakTest {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;
 
-    private final long seed = Long.getLong("soak.seed", 1);
+    private final long seed = TestSeeds.one();
     private final SoakReport report = new SoakReport();
     private FaultSoak soak;
     private PrintStream events;

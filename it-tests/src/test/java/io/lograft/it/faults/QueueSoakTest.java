@@ -6,6 +6,7 @@ import io.lograft.client.Lograft;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.hosts.Hosts;
 import io.lograft.it.queues.WorkerLoad;
+import io.lograft.testing.TestSeeds;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,7 @@ class QueueSoakTest {
 
     @Test
     void aQueueKeepsItsPromisesUnderRandomFaults() throws Exception {
-        long seed = Long.getLong("soak.seed", 1);
+        long seed = TestSeeds.one();
         System.out.println("seed " + seed);
         FaultSoak soak = FaultSoak.prepare(brokers, "queue-soak");
         // Segments are small, so that the queue's state is loaded from compacted logs.

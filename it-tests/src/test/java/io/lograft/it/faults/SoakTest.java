@@ -10,6 +10,7 @@ import io.lograft.it.load.KafkaLoad;
 import io.lograft.it.load.LoadShape;
 import io.lograft.it.load.NamedLoad;
 import io.lograft.it.load.RecordLoad;
+import io.lograft.testing.TestSeeds;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +45,7 @@ class SoakTest {
 
     @Test
     void randomFaultsLoseNothing() throws Exception {
-        long seed = Long.getLong("soak.seed", 1);
+        long seed = TestSeeds.one();
         SoakSummary summary = new SoakSummary(seed, BROKERS, brokers.isOnHosts(), RATE);
         System.out.println(summary.begin());
         brokers.start(directory, "log.segment.bytes=16777216");

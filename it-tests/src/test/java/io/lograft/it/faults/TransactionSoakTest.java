@@ -9,6 +9,7 @@ import io.lograft.it.fixtures.TestTopic;
 import io.lograft.it.hosts.Hosts;
 import io.lograft.it.transactions.ClientLibraries;
 import io.lograft.it.transactions.TransactionLoad;
+import io.lograft.testing.TestSeeds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -38,7 +39,7 @@ class TransactionSoakTest {
 
     @Test
     void transactionsStayAtomicUnderRandomFaults() throws Exception {
-        long seed = Long.getLong("soak.seed", 1);
+        long seed = TestSeeds.one();
         System.out.println("seed " + seed);
         FaultSoak soak = FaultSoak.prepare(brokers, "transaction-soak");
         // Segments are small, so that transactions span them and the coordinators load compacted logs.

@@ -3,14 +3,15 @@ package io.lograft.it.queues;
 import io.lograft.it.queues.QueueHistory.Job;
 import io.lograft.it.queues.QueueHistory.Turn;
 import io.lograft.it.queues.QueueHistory.Verdict;
+import io.lograft.testing.TestSeeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 
 /** Decides how each job goes, and keeps the history. Safe for use by several threads. */
@@ -21,6 +22,7 @@ final class JobBoard {
     private static final int WORK_MS_MAX = 10;
     private static final int TURNS_PER_STALL = 1_500;
 
+    private final Random random = new Random(TestSeeds.one());
     private final List<Job> jobs = new ArrayList<>();
     private final List<Turn> turns = new ArrayList<>();
     private final Set<Job> accepted = new HashSet<>();
@@ -37,7 +39,6 @@ final class JobBoard {
     /** Takes a moment, and now and then longer than a lease. */
     Done work(Job job, String worker, int attempt) {
         long begunAtMs = System.currentTimeMillis();
-        ThreadLocalRandom random = ThreadLocalRandom.current();
         Duration time = random.nextInt(TURNS_PER_STALL) == 0
                 ? LEASE.plusSeconds(1)
                 : Duration.ofMillis(random.nextInt(WORK_MS_MAX));

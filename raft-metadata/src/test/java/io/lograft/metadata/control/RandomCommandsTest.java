@@ -35,6 +35,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
+import io.lograft.testing.TestSeeds;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -46,24 +47,25 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Thousands of random commands, good and bad, with the invariants checked after each. Replay one seed with {@code
- * -Dlograft.seed=N}.
+ * -Dtests.seed=N}.
  */
 final class RandomCommandsTest {
     private static final int STEPS = 1_600;
     private static final int BROKERS = 5;
 
     static LongStream seeds() {
-        Long chosen = Long.getLong("lograft.seed");
-        return chosen != null ? LongStream.of(chosen) : LongStream.rangeClosed(1, 10);
+        return TestSeeds.of(10).stream();
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("seeded")
     void everyImageObeysTheInvariants(long seed) {
         Random random = new Random(seed);
         MetadataWorld world = MetadataWorld.withBrokers(3);
@@ -102,6 +104,7 @@ final class RandomCommandsTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("seeded")
     void verdictsOnHealthBreakNoInvariantAndEveryCommandObeysThem(long seed) {
         Random random = new Random(seed);
         MetadataWorld world = MetadataWorld.withBrokers(3);

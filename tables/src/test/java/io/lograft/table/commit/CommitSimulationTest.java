@@ -3,24 +3,24 @@ package io.lograft.table.commit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.testing.TestSeeds;
 import java.util.List;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code -Dsim.first=N} begins with another seed, and {@code -Dsim.seeds=N} tries more. */
+/** Commits to a table under faults, with the seeds of {@link TestSeeds}. */
 @Tag("simulation")
 class CommitSimulationTest {
-    private static final long FIRST = Long.getLong("sim.first", 0);
-    private static final long SEEDS = Long.getLong("sim.seeds", 300);
-
     @Test
+    @Tag("seeded")
     void eachCommittedRecordIsOneRow() {
-        List<SimTable> runs = run(FIRST, SEEDS, SimTable.Mistake.NONE);
+        List<SimTable> runs = run(TestSeeds.of(300), SimTable.Mistake.NONE);
 
-        assertThat(runs).anyMatch(run -> run.fencedCount > 0).anyMatch(run -> run.divergenceCount > 0);
+        if (!TestSeeds.isReplay()) {
+            assertThat(runs).anyMatch(run -> run.fencedCount > 0).anyMatch(run -> run.divergenceCount > 0);
+        }
     }
 
     @ParameterizedTest
@@ -30,17 +30,17 @@ class CommitSimulationTest {
         "SEEKS_WITHOUT_THE_EPOCH, the table is wrong about"
     })
     void aPlantedMistakeIsFound(SimTable.Mistake mistake, String finding) {
-        assertThatThrownBy(() -> run(0, 50, mistake)).hasMessageContaining(finding);
+        assertThatThrownBy(() -> run(new TestSeeds(0, 50), mistake)).hasMessageContaining(finding);
     }
 
-    private static List<SimTable> run(long first, long count, SimTable.Mistake mistake) {
-        return LongStream.range(first, first + count)
+    private static List<SimTable> run(TestSeeds seeds, SimTable.Mistake mistake) {
+        return seeds.stream()
                 .mapToObj(seed -> {
                     try {
                         return new SimTable(seed, mistake).run();
                     } catch (AssertionError failure) {
                         throw new AssertionError(
-                                "replay with -Dsim.first=" + seed + ": " + failure.getMessage(), failure);
+                                "replay with -Dtests.seed=" + seed + ": " + failure.getMessage(), failure);
                     }
                 })
                 .toList();

@@ -25,6 +25,7 @@ import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
+import io.lograft.testing.TestSeeds;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.ArrayList;
@@ -41,14 +42,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Long runs and large clusters. {@code -Dsim.seeds=N} tries more seeds. */
+/** Long runs and large clusters. {@code -Dtests.seeds=N} tries more seeds. */
 @Tag("slow")
 final class BalanceSimulationTest {
-    private static final int SEEDS = Integer.getInteger("sim.seeds", 2);
+    private static final int SEEDS = 2;
 
     @Test
+    @Tag("seeded")
     void anUnevenSteadyLoadEndsInADayWithoutMoves() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (long seed : TestSeeds.of(SEEDS).toArray()) {
             Random random = new Random(seed);
             SimulatedCluster cluster = new SimulatedCluster("aabbcc", BalanceMistake.NONE, seed);
             cluster.mode(Mode.EVEN);
@@ -77,8 +79,9 @@ final class BalanceSimulationTest {
 
     /** Two brokers die for good at any moment, among restarts, elections, new brokers, old reports and lost commands. */
     @Test
+    @Tag("seeded")
     void everyHistoryOfFailuresEndsWholeAndAtRest() {
-        for (int seed = 0; seed < 4 * SEEDS; seed++) {
+        for (long seed : TestSeeds.of(4 * SEEDS).toArray()) {
             Random random = new Random(seed);
             SimulatedCluster cluster =
                     new SimulatedCluster(random.nextBoolean() ? "-------" : "abcabca", BalanceMistake.NONE, seed);

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /**
  * Scripts in which each line that begins with {@code >} is a command, and the lines below it are what follows from it.
- * {@code -Dgolden.rewrite=true} rewrites the files; read the difference.
+ * {@code -Dlograft.rewrite=true} rewrites the files; read the difference.
  */
 public final class GoldenScripts {
     private GoldenScripts() {}
@@ -43,7 +43,7 @@ public final class GoldenScripts {
                 played.add(line);
             }
         }
-        if (Boolean.getBoolean("golden.rewrite")) {
+        if (Boolean.getBoolean("lograft.rewrite")) {
             Files.write(file, played);
         }
         assertThat(played).isEqualTo(script);

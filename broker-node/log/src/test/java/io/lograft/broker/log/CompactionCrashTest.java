@@ -12,6 +12,7 @@ import io.lograft.broker.log.io.FaultyFileStore.Loss;
 import io.lograft.broker.log.io.FaultyFileStore.PowerCut;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
+import io.lograft.testing.TestSeeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +27,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("slow")
 final class CompactionCrashTest {
-    private static final int SEEDS = Integer.getInteger("compaction.crash.seeds", 1);
     private static final long TOMBSTONE_MS = 10;
     private static final LogConfig CONFIG = Compactions.compacted(LogHarness.SMALL, TOMBSTONE_MS);
 
@@ -120,7 +120,8 @@ final class CompactionCrashTest {
     @ParameterizedTest
     @EnumSource(Loss.class)
     void leavesOldOrNewSegmentsWhereverThePowerGoes(Loss loss) throws IOException {
-        for (int seed = 0; seed < (loss == Loss.SOME ? SEEDS : 1); seed++) {
+        TestSeeds seeds = loss == Loss.SOME ? TestSeeds.of(1) : new TestSeeds(TestSeeds.one(), 1);
+        for (long seed : seeds.toArray()) {
             int at = 1;
             while (!isOverAfterCut(at, loss, seed)) {
                 at++;
@@ -129,7 +130,7 @@ final class CompactionCrashTest {
         }
     }
 
-    private static boolean isOverAfterCut(int at, Loss loss, int seed) throws IOException {
+    private static boolean isOverAfterCut(int at, Loss loss, long seed) throws IOException {
         FaultyFileStore store = new FaultyFileStore();
         store.failAt(at, Fault.POWER_CUT);
         Life life = new Life(store);

@@ -12,6 +12,7 @@ import io.lograft.model.EpochStart;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
+import io.lograft.testing.TestSeeds;
 import io.lograft.testing.TestSize;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -24,13 +25,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A compacted log against a list of all records ever committed: random appends of several producers and codecs, tombstones,
  * compactions with much and with little memory, truncations, restarts of all kinds, and a follower that copies the log at
- * random paces. {@code -Dcompaction.seed=N} replays one, {@code -Dcompaction.seeds=N} tries so many.
+ * random paces. {@code -Dtests.seed=N} replays one, {@code -Dtests.seeds=N} tries so many.
  */
 final class CompactionModelTest {
     private static final int STEPS = 300;
@@ -48,20 +51,13 @@ final class CompactionModelTest {
     private long end;
     private boolean hasTail;
 
-    static List<Long> seeds() {
-        long one = Long.getLong("compaction.seed", -1);
-        if (one >= 0) {
-            return List.of(one);
-        }
-        List<Long> seeds = new ArrayList<>();
-        for (long seed = 1; seed <= Long.getLong("compaction.seeds", TestSize.of(3, 8)); seed++) {
-            seeds.add(seed);
-        }
-        return seeds;
+    static LongStream seeds() {
+        return TestSeeds.of(TestSize.of(3, 8)).stream();
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("seeded")
     void whatConsumersMakeOfItIsTheSame(long seed) throws IOException {
         Random random = new Random(seed);
         hasTail = random.nextBoolean();

@@ -6,6 +6,7 @@ import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.NioFileStore;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
+import io.lograft.testing.TestSeeds;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -89,7 +90,7 @@ final class CompactionOracleTest {
 
     @Test
     void leavesTheSameRecordsAsKafkasCleaner() throws Exception {
-        LogHarness harness = written(new Random(Long.getLong("compaction.seed", 6)));
+        LogHarness harness = written(new Random(TestSeeds.isReplay() ? TestSeeds.one() : 6));
         harness.closeCleanly(0);
         Path theirs = root.resolve("theirs").resolve(LogHarness.NAME.toString());
         Files.createDirectories(theirs);

@@ -15,6 +15,7 @@ import io.lograft.broker.log.state.ProducerStatus;
 import io.lograft.broker.log.state.SequenceCheck;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.TransactionMarker.Outcome;
+import io.lograft.testing.TestSeeds;
 import io.lograft.testing.TestSize;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -35,7 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("slow")
 final class TransactionModelTest {
-    private static final int SEEDS = Integer.getInteger("transaction.seeds", TestSize.of(3, 40));
+    private static final int SEEDS = TestSize.of(3, 40);
     private static final int STEPS = 250;
     private static final int PRODUCERS = 4;
     private static final long PLAIN = -1;
@@ -310,8 +311,9 @@ final class TransactionModelTest {
 
     @ParameterizedTest
     @EnumSource(Cleanup.class)
+    @Tag("seeded")
     void readersGetTheCommittedRecordsAndNoOthers(Cleanup cleanup) throws IOException {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (long seed : TestSeeds.of(SEEDS).toArray()) {
             Life life = new Life(seed * 7919L + cleanup.name().length(), cleanup);
             for (int step = 0; step < STEPS; step++) {
                 try {

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Scripts that tell what happens to broker 1's replica, and what it does. Lines that begin with {@code >} are carried
  * out, and the lines below are what follows from them, with the time in milliseconds. {@link ReplicaScript} has the
- * sentences. {@code -Dgolden.rewrite=true} rewrites the files, and you must then review the difference.
+ * sentences. {@code -Dlograft.rewrite=true} rewrites the files, and you must then review the difference.
  */
 class ReplicaScenarioTest {
     private static final Path SOURCES = Path.of("src/test/resources/golden/replica");
@@ -29,7 +29,7 @@ class ReplicaScenarioTest {
     void followsTheScript(Path file) throws IOException {
         List<String> script = Files.readAllLines(file);
         List<String> played = new ReplicaScript().play(script);
-        if (Boolean.getBoolean("golden.rewrite")) {
+        if (Boolean.getBoolean("lograft.rewrite")) {
             Files.write(file, played);
         }
         assertThat(String.join("\n", played)).isEqualTo(String.join("\n", script));

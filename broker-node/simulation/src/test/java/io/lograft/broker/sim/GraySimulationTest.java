@@ -9,6 +9,7 @@ import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.command.HealthVerdict.Kind;
 import io.lograft.metadata.command.HealthVerdict.Stage;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.testing.TestSeeds;
 import io.lograft.testing.TestSize;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Slow, hung and flapping disks and one-way links. {@code -Dsim.seed=N} replays one seed with its last events. */
+/** Slow, hung and flapping disks and one-way links. {@code -Dtests.seed=N} replays one seed with its last events. */
 @Tag("simulation")
 class GraySimulationTest {
     /** Mistakes of the controller, planted by changing its verdicts on their way into the metadata. */
@@ -59,11 +60,9 @@ class GraySimulationTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("seeded")
     void clientsGoOnAndLittleMoves(Ailment ailment) {
-        Long only = Long.getLong("sim.seed");
-        LongStream seeds = only == null
-                ? LongStream.rangeClosed(1, Integer.getInteger("sim.seeds", TestSize.of(1, 8)))
-                : LongStream.of(only);
+        LongStream seeds = TestSeeds.of(TestSize.of(1, 8)).stream();
         seeds.forEach(seed -> assertThatCode(new GrayRun(ailment, seed, UnaryOperator.identity())::run)
                 .as("seed " + seed)
                 .doesNotThrowAnyException());

@@ -24,6 +24,7 @@ import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
+import io.lograft.testing.TestSeeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -116,7 +117,7 @@ public final class SimCluster {
 
     /** A cluster with three replicas and journals, which changes no setting and no assignment. */
     static SimCluster withSafeDefaults(long seed, SimWorkload workload) {
-        SimWorld world = new SimWorld(new SplittableRandom(seed).nextLong(), Long.getLong("sim.seed") != null);
+        SimWorld world = new SimWorld(new SplittableRandom(seed).nextLong(), TestSeeds.isReplay());
         SimCluster cluster = new SimCluster(ORDINARY_RUN, world, workload, Mutation.NONE, Optional.empty());
         cluster.wantedMode = FlushMode.COMMIT;
         return cluster;

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.lograft.broker.sim.queue.QueueChecker;
 import io.lograft.broker.sim.transaction.SimTransaction.Told;
-import io.lograft.broker.sim.world.SeedRange;
+import io.lograft.testing.TestSeeds;
 import io.lograft.testing.TestSize;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Clusters under faults, by seed: always the same ones, unless {@code -Dsim.seed=N} asks for one or {@code -Dsim.seeds=N}
- * for that many fresh ones. {@code -Dsim.mutation=NAME} makes a mistake on purpose, and {@code -Dsim.trace=N} sets how many
+ * Clusters under faults, by seed: always the same ones, unless {@code -Dtests.seed=N} asks for one or {@code -Dtests.seeds=N}
+ * for that many. {@code -Dsim.mutation=NAME} makes a mistake on purpose, and {@code -Dsim.trace=N} sets how many
  * events are printed with a failure.
  */
 @Tag("simulation")
@@ -30,56 +30,67 @@ class SimulationTest {
     private static final int FIXED_BACKUP_SEEDS = TestSize.of(3, 40);
 
     @Test
+    @Tag("seeded")
     void noSeedBreaksAPromise() {
         run(SimWorkload.PLAIN, FIXED_SEEDS);
     }
 
     @Test
+    @Tag("seeded")
     void noSeedBreaksAPromiseOfACompactedTopic() {
         run(SimWorkload.COMPACTED, FIXED_COMPACTED_SEEDS);
     }
 
     @Test
+    @Tag("seeded")
     void noSeedBreaksAPromiseOfTransactions() {
         run(SimWorkload.TRANSACTIONS, FIXED_TRANSACTION_SEEDS);
     }
 
     @Test
+    @Tag("seeded")
     void noSeedBreaksAPromiseOfTransactionsInACompactedTopic() {
         run(SimWorkload.COMPACTED_TRANSACTIONS, FIXED_COMPACTED_TRANSACTION_SEEDS);
     }
 
     @Test
+    @Tag("seeded")
     void noSeedBreaksAPromiseToReadersOfFollowers() {
         run(SimWorkload.FOLLOWER_READS, FIXED_FOLLOWER_SEEDS);
     }
 
     @Test
+    @Tag("seeded")
     void noSeedBreaksAPromiseOfTransactionsToReadersOfFollowers() {
         run(SimWorkload.FOLLOWER_TRANSACTIONS, FIXED_FOLLOWER_TRANSACTION_SEEDS);
     }
 
     @Test
+    @Tag("seeded")
     void noSeedBreaksAPromiseOfAQueue() {
         run(SimWorkload.QUEUES, FIXED_QUEUE_SEEDS);
     }
 
     @Test
+    @Tag("seeded")
     void noSeedBreaksAPromiseOfAQueueOnACompactedTopic() {
         run(SimWorkload.COMPACTED_QUEUES, FIXED_COMPACTED_QUEUE_SEEDS);
     }
 
     @Test
+    @Tag("seeded")
     void noSeedBreaksAPromiseOfATieredTopic() {
         run(SimWorkload.TIERED, FIXED_TIERED_SEEDS);
     }
 
     @Test
+    @Tag("seeded")
     void noSeedBreaksAPromiseOfTransactionsInATieredTopic() {
         run(SimWorkload.TIERED_TRANSACTIONS, FIXED_TIERED_TRANSACTION_SEEDS);
     }
 
     @Test
+    @Tag("seeded")
     void noSeedBreaksAPromiseOfABackup() {
         run(SimWorkload.BACKED_UP, FIXED_BACKUP_SEEDS);
     }
@@ -115,18 +126,18 @@ class SimulationTest {
     }
 
     private static void run(SimWorkload workload, int fixedSeeds) {
-        Long only = Long.getLong("sim.seed");
-        if (only != null) {
+        if (TestSeeds.isReplay()) {
+            long only = TestSeeds.one();
             System.out.println("simulation: seed " + only + ": " + SimRunner.runOne(workload, only));
         } else {
-            SeedRange seeds = SeedRange.freshOrFirst(fixedSeeds);
+            TestSeeds seeds = TestSeeds.of(fixedSeeds);
             SimRunner.run(workload, seeds.first(), seeds::contains);
         }
     }
 
     @Test
     void aSeedLeadsToTheSameRunEveryTime() {
-        assumeThat(Long.getLong("sim.seed")).as("a single seed was asked for").isNull();
+        assumeThat(TestSeeds.isReplay()).as("a single seed was asked for").isFalse();
         for (long seed = 1; seed <= TestSize.of(2, 8); seed++) {
             assertThat(new SimCluster(seed, Mutation.NONE, false).run())
                     .isEqualTo(new SimCluster(seed, Mutation.NONE, true).run());

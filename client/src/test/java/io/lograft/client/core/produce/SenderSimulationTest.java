@@ -8,6 +8,7 @@ import io.lograft.model.Failure;
 import io.lograft.model.TopicPartition;
 import io.lograft.record.Compression;
 import io.lograft.record.DecodedRecord;
+import io.lograft.testing.TestSeeds;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -27,14 +29,18 @@ class SenderSimulationTest {
     private static final int RECORDS = 300;
 
     @Test
+    @Tag("seeded")
     void nothingIsLostDoubledOrReordered() {
-        long first = Long.getLong("sender.seed", 1);
-        long count = System.getProperty("sender.seed") == null ? SEEDS : 1;
+        TestSeeds seeds = TestSeeds.of(SEEDS);
         int acknowledged = 0;
-        for (long seed = first; seed < first + count; seed++) {
+        for (long seed : seeds.toArray()) {
             acknowledged += new World(seed).run();
         }
-        assertThat(acknowledged).as("the faults leave enough to check").isGreaterThan((int) count * RECORDS / 3);
+        if (!TestSeeds.isReplay()) {
+            assertThat(acknowledged)
+                    .as("the faults leave enough to check")
+                    .isGreaterThan((int) seeds.count() * RECORDS / 3);
+        }
     }
 
     /** A copy of a batch on its way to a broker. */
@@ -238,7 +244,7 @@ class SenderSimulationTest {
 
         private void check() {
             List<Integer> inLog = log.records().stream().map(World::value).toList();
-            String replay = "replay with -Dsender.seed=" + seed;
+            String replay = "replay with -Dtests.seed=" + seed;
             assertThat(acknowledged.size() + failed.size()).as(replay).isEqualTo(RECORDS);
             assertThat(inLog).as(replay).doesNotHaveDuplicates();
             assertThat(inLog).as(replay).isSorted();

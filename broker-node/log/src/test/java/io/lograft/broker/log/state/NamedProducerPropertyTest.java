@@ -21,11 +21,14 @@ import io.lograft.record.NamedProducerId;
 import io.lograft.record.RecordBatch;
 import io.lograft.record.RecordCursor;
 import io.lograft.record.SentSequences;
+import io.lograft.testing.TestSeeds;
 import io.lograft.testing.TestSize;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -37,7 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * acknowledged is in the committed part, at the offset that was told.
  */
 final class NamedProducerPropertyTest {
-    private static final int SEEDS = Integer.getInteger("named.seeds", TestSize.of(100, 300));
+    private static final int SEEDS = TestSize.of(100, 300);
     private static final int STEPS = 600;
     private static final int RECORDS = 120;
     private static final long TIMEOUT_MS = 1_000;
@@ -45,15 +48,13 @@ final class NamedProducerPropertyTest {
     private static final TopicPartition PARTITION = new TopicPartition("t", 0);
     private static final SenderConfig CONFIG = new SenderConfig(5, 0, TIMEOUT_MS, 500, false, true, ID);
 
-    static List<Long> seeds() {
-        Long one = Long.getLong("named.seed");
-        return one != null
-                ? List.of(one)
-                : java.util.stream.LongStream.range(0, SEEDS).boxed().toList();
+    static LongStream seeds() {
+        return TestSeeds.of(SEEDS).stream();
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("seeded")
     void eachRecordIsWrittenOnceAndInOrder(long seed) {
         World world = new World(new Random(seed));
         for (int i = 0; i < STEPS; i++) {

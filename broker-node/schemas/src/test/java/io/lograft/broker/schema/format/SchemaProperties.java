@@ -11,6 +11,7 @@ import io.lograft.broker.schema.registry.RegistryImage;
 import io.lograft.broker.schema.registry.SubjectName;
 import io.lograft.model.SchemaDefinition;
 import io.lograft.model.SchemaVersion;
+import io.lograft.testing.TestSeeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,12 +24,12 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Three properties that each format must have, tried on generated schemas against the format's reference library.
- * {@code -Dschema.seed} and {@code -Dschema.count} choose other and more schemas.
+ * {@code -Dtests.seed} and {@code -Dschema.count} choose other and more schemas.
  *
  * @param <S> a schema as that library has it
  */
 public abstract class SchemaProperties<S> {
-    private static final long SEED = Long.getLong("schema.seed", 1);
+    private static final long SEED = TestSeeds.one();
     private static final int COUNT = Integer.getInteger("schema.count", 120);
 
     protected abstract SchemaFormat format();

@@ -4,16 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.lograft.broker.sim.world.SeedRange;
+import io.lograft.testing.TestSeeds;
 import io.lograft.testing.TestSize;
 import java.util.List;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Groups under faults, by seed: always the same ones, unless {@code -Dsim.seed=N} asks for one or {@code -Dsim.seeds=N}
- * for that many fresh ones. {@code -Dsim.trace=N} sets how many events are printed with a failure.
+ * Groups under faults, by seed: always the same ones, unless {@code -Dtests.seed=N} asks for one or {@code -Dtests.seeds=N}
+ * for that many. {@code -Dsim.trace=N} sets how many events are printed with a failure.
  */
 @Tag("simulation")
 class GroupSimulationTest {
@@ -22,29 +21,31 @@ class GroupSimulationTest {
     private static final List<SimKind> KINDS = SimGroupClients.ALL_KINDS;
 
     @Test
+    @Tag("seeded")
     void noSeedBreaksAPromise() {
         runSeeds("groups", KINDS, FIXED_SEEDS);
     }
 
     @Test
+    @Tag("seeded")
     void noSeedBreaksAPromiseWhileGroupsChangeTheirProtocol() {
         runSeeds("migrating groups", SimMigratingKind.ALL, MIGRATION_SEEDS);
     }
 
     private static void runSeeds(String name, List<SimKind> kinds, int fixedSeeds) {
-        Long only = Long.getLong("sim.seed");
-        if (only != null) {
+        if (TestSeeds.isReplay()) {
+            long only = TestSeeds.one();
             System.out.println(name + ": seed " + only + ": " + run(only, kinds));
         } else {
-            SeedRange seeds = SeedRange.freshOrFirst(fixedSeeds);
-            LongStream.iterate(seeds.first(), seeds::contains, seed -> seed + 1).forEach(seed -> run(seed, kinds));
+            TestSeeds seeds = TestSeeds.of(fixedSeeds);
+            seeds.stream().forEach(seed -> run(seed, kinds));
             System.out.println(name + ": " + seeds.count() + " seeds from " + seeds.first() + " on");
         }
     }
 
     @Test
     void aSeedLeadsToTheSameRunEveryTime() {
-        assumeThat(Long.getLong("sim.seed")).as("a single seed was asked for").isNull();
+        assumeThat(TestSeeds.isReplay()).as("a single seed was asked for").isFalse();
         for (long seed = 1; seed <= 4; seed++) {
             assertThat(new SimGroups(seed, KINDS, GroupMutation.NONE, false).run())
                     .isEqualTo(new SimGroups(seed, KINDS, GroupMutation.NONE, true).run());

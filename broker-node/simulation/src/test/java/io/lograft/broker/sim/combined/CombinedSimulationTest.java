@@ -3,7 +3,7 @@ package io.lograft.broker.sim.combined;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.lograft.broker.sim.world.SeedRange;
+import io.lograft.testing.TestSeeds;
 import io.lograft.testing.TestSize;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -15,13 +15,12 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * All features together, by seed: always the same ones, unless {@code -Dsim.seed=N} asks for one or {@code -Dsim.seeds=N}
- * for that many fresh ones. {@code -Dsim.mistake=NAME} plants a mistake, and {@code -Dsim.trace=N} sets how many events
+ * All features together, by seed: always the same ones, unless {@code -Dtests.seed=N} asks for one or {@code -Dtests.seeds=N}
+ * for that many. {@code -Dsim.mistake=NAME} plants a mistake, and {@code -Dsim.trace=N} sets how many events
  * of a failed run are kept.
  */
 @Tag("simulation")
@@ -33,15 +32,13 @@ class CombinedSimulationTest {
     private final SortedMap<Long, String> failures = new ConcurrentSkipListMap<>();
 
     @Test
+    @Tag("seeded")
     void noSeedBreaksAPromiseAndEverythingHappens() {
-        Long only = Long.getLong("sim.seed");
-        SeedRange seeds = only == null ? SeedRange.freshOrFirst(FIXED_SEEDS) : new SeedRange(only, 1);
+        TestSeeds seeds = TestSeeds.of(FIXED_SEEDS);
         long startNs = System.nanoTime();
 
-        long cpuNs = LongStream.range(0, seeds.count())
-                .parallel()
-                .map(i -> cpuNsOf(() -> run(seeds.first() + i)))
-                .sum();
+        long cpuNs =
+                seeds.stream().parallel().map(seed -> cpuNsOf(() -> run(seed))).sum();
 
         System.out.printf(
                 Locale.ROOT,
@@ -55,14 +52,14 @@ class CombinedSimulationTest {
                 .withFailMessage(() -> String.join("\n", failures.values())
                         + "\nreplay one with: make sim-combined SEED=N\ntheir last events are in " + TRACES)
                 .isEmpty();
-        // The fixed seeds are known to have each event. As many fresh ones may miss a rare event by chance.
-        long countedSeeds = seeds.first() == 1 ? seeds.count() : seeds.count() / 4;
+        // The committed seeds are known to have each event. As many fresh ones may miss a rare event by chance.
+        long countedSeeds = seeds.first() == TestSeeds.committed() ? seeds.count() : seeds.count() / 4;
         assertThat(tally.missingAfter(countedSeeds)).as("what never happened").isEmpty();
     }
 
     @Test
     void aSeedLeadsToTheSameRunEveryTime() {
-        assumeThat(Long.getLong("sim.seed")).as("a single seed was asked for").isNull();
+        assumeThat(TestSeeds.isReplay()).as("a single seed was asked for").isFalse();
 
         assertThat(new CombinedRun(1, CombinedMistake.NONE, false).run())
                 .isEqualTo(new CombinedRun(1, CombinedMistake.NONE, true).run());
