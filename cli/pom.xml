@@ -39,6 +39,7 @@
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
           <execution>
+            <?m2e ignore?>
             <id>empty-dist</id><phase>prepare-package</phase><goals><goal>clean</goal></goals>
             <configuration>
               <skip>${dist.skip}</skip>
@@ -52,6 +53,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
+            <?m2e ignore?>
             <id>dist-dependencies</id><phase>package</phase><goals><goal>copy-dependencies</goal></goals>
             <configuration>
               <skip>${dist.skip}</skip>
@@ -62,6 +64,7 @@
           <!-- The native libraries for Linux with glibc. Each process would else unpack them into the temporary directory,
                which may be read-only or mounted noexec, and leave them there when it is killed. -->
           <execution>
+            <?m2e ignore?>
             <id>dist-native-x86_64</id><phase>package</phase><goals><goal>unpack-dependencies</goal></goals>
             <configuration>
               <skip>${dist.skip}</skip>
@@ -74,6 +77,7 @@
             </configuration>
           </execution>
           <execution>
+            <?m2e ignore?>
             <id>dist-native-aarch64</id><phase>package</phase><goals><goal>unpack-dependencies</goal></goals>
             <configuration>
               <skip>${dist.skip}</skip>
@@ -91,6 +95,7 @@
         <artifactId>maven-resources-plugin</artifactId>
         <executions>
           <execution>
+            <?m2e ignore?>
             <id>dist-own-jar</id><phase>package</phase><goals><goal>copy-resources</goal></goals>
             <configuration>
               <skip>${dist.skip}</skip>

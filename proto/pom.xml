@@ -57,7 +57,6 @@
         <executions>
           <execution><id>default-compile</id><phase>none</phase></execution>
           <execution>
-            <?m2e ignore?>
             <id>compile-generated</id><goals><goal>compile</goal></goals>
             <configuration>
               <compilerId>eclipse</compilerId>
@@ -96,4 +95,24 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Eclipse and VS Code compile all sources themselves, and take the language level from the default execution. -->
+    <profile>
+      <id>m2e</id>
+      <activation><property><name>m2e.version</name></property></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution><id>default-compile</id><phase>compile</phase></execution>
+              <execution><id>compile-generated</id><phase>none</phase></execution>
+              <execution><id>compile-hand-written</id><phase>none</phase></execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

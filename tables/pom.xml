@@ -66,6 +66,7 @@
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
           <execution>
+            <?m2e ignore?>
             <id>empty-dist</id><phase>prepare-package</phase><goals><goal>clean</goal></goals>
             <configuration>
               <excludeDefaultDirectories>true</excludeDefaultDirectories>
@@ -78,6 +79,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
+            <?m2e ignore?>
             <id>dist-dependencies</id><phase>package</phase><goals><goal>copy-dependencies</goal></goals>
             <configuration>
               <includeScope>runtime</includeScope>
@@ -90,6 +92,7 @@
         <artifactId>maven-resources-plugin</artifactId>
         <executions>
           <execution>
+            <?m2e ignore?>
             <id>dist-own-jar</id><phase>package</phase><goals><goal>copy-resources</goal></goals>
             <configuration>
               <outputDirectory>${project.build.directory}/dist</outputDirectory>
