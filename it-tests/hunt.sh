@@ -20,7 +20,7 @@ hunt() {
     while read -r class passes failures; do
       tried=$((tried + passes + failures)) finds=$((finds + failures))
       if ((failures > 0)); then
-        echo "   Found, in $log. To repeat it: bin/test ${class##*.} ${draws[*]} ${options[*]:-}"
+        echo "   Found, in $log. To repeat it: bin/test ${class##*.} ${draws[*]}${options[*]+ ${options[*]}}"
         first_failure_in "$log" "$class" | sed 's/^/      /'
       fi
     done < <(classes_in "$log")
