@@ -55,7 +55,9 @@ class ShippedDefaultsTest {
 
             assertThat(host.run(kafka).lines()).contains("[0, 1, 2]");
             assertThat(host.run("bin/lograft consume orders --until-end")).hasLineCount(3);
-            assertThat(host.run("curl -fsS localhost:8081/subjects")).startsWith("[]");
+            // Kafka's files name their listeners, and the registry is not among them.
+            assertThat(host.attempt("curl -fsS localhost:8081/subjects").out().strip())
+                    .isEqualTo(start.contains("kafka") ? "" : "[]");
         }
     }
 
