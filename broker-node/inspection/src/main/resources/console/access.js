@@ -146,7 +146,7 @@ export const acls = accessPage(
         "text",
         "topic:orders, group:shop-*, subject:NAME, transactional-id:NAME or cluster",
       ),
-      field("Only from this IP address", "host", {}, "text", "any"),
+      field("Only from this IP address or subnet", "host", {}, "text", "any"),
     ],
     run: change("create-acl", {}, "The ACL is created."),
   }),

@@ -4,7 +4,7 @@ package io.lograft.access;
  * Allows or denies an operation; Kafka calls it an ACL.
  *
  * @param principal {@code User:NAME}, {@code User:*} or {@code Role:NAME}
- * @param host the IP address of the client, or {@code *}
+ * @param host the IP address of the client, a subnet such as {@code 10.0.0.0/8}, or {@code *}
  * @param resource with the name {@code *} every one of its type
  * @param isPrefix the rule is about all resources whose names begin so
  */
@@ -46,7 +46,7 @@ public record AccessRule(
         return new AccessRule(principal, host, operation, resource, isPrefix, true);
     }
 
-    /** The same for clients at one address. */
+    /** The same for clients at one address, or in one subnet. */
     public AccessRule from(String address) {
         return new AccessRule(principal, address, operation, resource, isPrefix, isDeny);
     }

@@ -18,6 +18,7 @@ final class MetadataArchitectureTest {
     private static final String MODEL = "io.lograft.[model|access]";
     private static final String SETTING = "io.lograft.metadata.setting";
     private static final String COMMAND = "io.lograft.metadata.command..";
+    private static final String ACCESS = "io.lograft.metadata.access";
     private static final String IMAGE = "io.lograft.metadata.image..";
     private static final String PLACEMENT = "io.lograft.metadata.placement";
     private static final String CONTROL = "io.lograft.metadata.control..";
@@ -29,6 +30,10 @@ final class MetadataArchitectureTest {
     @ArchTest
     static final ArchRule COMMAND_USES_SETTING =
             only(COMMAND, JAVA, "java.math", "java.nio.charset", COLLECTIONS, MODEL, SETTING);
+
+    @ArchTest
+    static final ArchRule ACCESS_USES_COMMAND =
+            only(ACCESS, JAVA, "java.math", "java.net", COLLECTIONS, MODEL, COMMAND);
 
     @ArchTest
     static final ArchRule IMAGE_USES_COMMAND =

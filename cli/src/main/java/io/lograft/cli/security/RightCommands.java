@@ -1,5 +1,6 @@
 package io.lograft.cli.security;
 
+import io.lograft.access.AccessEntry;
 import io.lograft.access.AccessRule;
 import io.lograft.access.Names;
 import io.lograft.access.Operation;
@@ -8,8 +9,11 @@ import io.lograft.broker.report.AccessJson;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.Result;
 import io.lograft.client.Access;
+import io.lograft.metadata.access.AccessCheck;
+import io.lograft.metadata.access.Subnet;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -55,7 +59,7 @@ final class RightCommands {
                 names = "--host",
                 paramLabel = "ADDRESS",
                 defaultValue = Names.ANY,
-                description = "Only for clients at this IP address.")
+                description = "Only for clients at this IP address, or in a subnet such as 10.0.0.0/8.")
         private String host;
 
         @Option(names = "--deny", description = "Deny instead of allow. A deny ACL overrides all allow ACLs.")
@@ -105,7 +109,22 @@ final class RightCommands {
 
         @Override
         void run(CliContext context) {
-            remove(rules.named(), "rules");
+            List<AccessRule> stored = stored(AccessRule.class);
+            remove(
+                    rules.named().stream()
+                            .flatMap(rule -> spellings(rule, stored).stream())
+                            .toList(),
+                    "rules");
+        }
+
+        /** The stored ACLs that differ at most in how they spell the host; the named one if there are none. */
+        private static List<AccessRule> spellings(AccessRule named, List<AccessRule> stored) {
+            Optional<Subnet> subnet = Subnet.parse(named.host());
+            List<AccessRule> same = stored.stream()
+                    .filter(rule -> rule.from(named.host()).equals(named))
+                    .filter(rule -> subnet.isPresent() && subnet.equals(Subnet.parse(rule.host())))
+                    .toList();
+            return same.isEmpty() ? List.of(named) : same;
         }
     }
 
@@ -122,16 +141,21 @@ final class RightCommands {
 
         @Override
         void run(CliContext context) {
+            List<AccessEntry> entries = access().entries();
+            List<AccessRule> shown = entries.stream()
+                    .filter(AccessRule.class::isInstance)
+                    .map(AccessRule.class::cast)
+                    .filter(rule -> who == null || rule.principal().equals(Names.principal(who)))
+                    .toList();
             list(
-                    stored(AccessRule.class).stream()
-                            .filter(rule -> who == null || rule.principal().equals(Names.principal(who)))
-                            .map(AccessJson::rule)
-                            .toList(),
+                    shown.stream().map(AccessJson::rule).toList(),
                     "PRINCIPAL",
                     "PERMISSION",
                     "OPERATION",
                     "RESOURCE",
                     "HOST");
+            AccessCheck.neverMatching(who == null ? entries : shown)
+                    .forEach(sentence -> context.err().println("warning: " + sentence));
         }
     }
 

@@ -54,6 +54,9 @@ class SecureClusterTest {
     class Revoking extends RevocationCases {}
 
     @Nested
+    class Subnets extends SubnetCases {}
+
+    @Nested
     class DeadLetterTopics extends DeadLetterCases {}
 
     @Nested

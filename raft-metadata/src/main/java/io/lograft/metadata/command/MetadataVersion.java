@@ -38,6 +38,7 @@ import java.util.Set;
  *       brokers, topic policies, {@link TopicGrowth#offsetGaps}, {@link TopicGrowth#renamedEpochs},
  *       sealed topics with {@link MetadataCommand.ConfirmTail},
  *       and what else refers to {@link #BROKER_HEALTH}</td></tr>
+ *   <tr><td>8</td><td>subnets as the hosts of new ACLs</td></tr>
  * </table>
  */
 public final class MetadataVersion {
@@ -77,13 +78,16 @@ public final class MetadataVersion {
     /** From this one on the metadata say which brokers and log directories are sick. */
     public static final int BROKER_HEALTH = 7;
 
+    /** From this one on every broker matches the subnets of ACLs. */
+    public static final int SUBNET_ACLS = 8;
+
     static final Set<String> OPERATIONS_KEYS = Set.of(
             OperationsSettingTable.RACK.key(),
             OperationsSettingTable.LOGGING_LEVEL.key(),
             OperationsSettingTable.LOGGING_FORMAT.key());
 
     /** The last one that this build knows. */
-    public static final int LATEST = 7;
+    public static final int LATEST = 8;
 
     private MetadataVersion() {}
 }

@@ -19,6 +19,6 @@ record AuditedMirrorAccess(Gatekeeper gatekeeper, AccessChanges changes) impleme
     @Override
     public CompletableFuture<CommandReply> submit(MirrorChange.CopyAccess copy) {
         Identity mirror = new Identity("mirror " + copy.mirror(), Identity.Proof.BROKER, "");
-        return changes.submitAudited(gatekeeper.audit(), mirror, copy.change(), new MetadataCommand.AlterMirror(copy));
+        return changes.submitAudited(gatekeeper, mirror, copy.change(), new MetadataCommand.AlterMirror(copy));
     }
 }

@@ -4,21 +4,24 @@ import io.lograft.access.AccessRule;
 import io.lograft.access.Names;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
+import io.lograft.metadata.access.AccessCheck;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds the rules that nearly allow a denied request. Pure. */
+/** Finds the rules that nearly allow a denied request, or nearly deny an allowed one. Pure. */
 public record NearMisses(Rights rights, Identity who, Operation operation, Resource resource) {
     private static final int SHOWN_MAX = 10;
 
-    /** Each with its one difference; none where it is allowed. */
+    /** Each with its one difference; none for a super user. */
     public List<String> find() {
-        if (rights.decide(who, operation, resource).isAllowed()) {
+        Rights.Verdict verdict = rights.decide(who, operation, resource);
+        if (verdict.isAllowed() && verdict.ground() != Rights.Ground.RULES) {
             return List.of();
         }
         return rights.allRules()
-                .filter(rule -> !rule.isDeny() && (rights.isFor(rule, who) || !BuiltInRoles.RULES.contains(rule)))
+                .filter(rule -> rule.isDeny() == verdict.isAllowed()
+                        && (rights.isFor(rule, who) || !BuiltInRoles.RULES.contains(rule)))
                 .flatMap(rule -> difference(rule).map(how -> "\"" + rule + "\" " + how).stream())
                 .sorted()
                 .limit(SHOWN_MAX)
@@ -28,10 +31,10 @@ public record NearMisses(Rights rights, Identity who, Operation operation, Resou
     private Optional<String> difference(AccessRule rule) {
         List<Optional<String>> differences = new ArrayList<>();
         if (!rights.isFor(rule, who)) {
-            differences.add(ofPrincipal(rule.principal()));
+            differences.add(ofPrincipal(rule.principal()).or(() -> neverMatches(rule)));
         }
-        if (!Rights.isFrom(rule, who)) {
-            differences.add(Optional.of("is for another host than " + who.host()));
+        if (!rights.isFrom(rule, who)) {
+            differences.add(neverMatches(rule).or(() -> Optional.of("is for another host than " + who.host())));
         }
         if (!Rights.covers(rule, operation)) {
             differences.add(Optional.of("does not include " + operation.word()));
@@ -40,10 +43,15 @@ public record NearMisses(Rights rights, Identity who, Operation operation, Resou
             differences.add(ofResource(rule));
         }
         return switch (differences.size()) {
-            case 0 -> Optional.of("applies, but a denial wins");
+            case 0 ->
+                Optional.of(rule.isDeny() ? "applies, but create on the cluster wins" : "applies, but a denial wins");
             case 1 -> differences.getFirst();
             default -> Optional.empty();
         };
+    }
+
+    private static Optional<String> neverMatches(AccessRule rule) {
+        return AccessCheck.clientFault(rule).map(why -> "can never match: " + why);
     }
 
     private Optional<String> ofPrincipal(String principal) {

@@ -85,7 +85,7 @@ public final class ProducerNames {
     }
 
     private boolean isFor(AccessRule rule, Identity who) {
-        return rights.isFor(rule, who) && Rights.isFrom(rule, who);
+        return rights.isFor(rule, who) && rights.isFrom(rule, who);
     }
 
     private static boolean hasParity(int metadataVersion) {

@@ -9,7 +9,7 @@ import io.lograft.access.Quota;
 import io.lograft.access.Resource;
 import io.lograft.access.RoleMember;
 import io.lograft.access.StoredPassword;
-import java.net.InetAddress;
+import io.lograft.metadata.access.Subnet;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -63,6 +63,7 @@ public final class Rights {
 
     private final Set<String> superUsers;
     private final Map<Resource, List<AccessRule>> rules = new HashMap<>();
+    private final Map<String, Subnet> subnetsByHost = new HashMap<>();
     private final Set<Integer> prefixLengths = new TreeSet<>();
     private final Map<String, Set<String>> roles = new HashMap<>();
     private final Map<String, List<StoredPassword>> passwords = new HashMap<>();
@@ -95,21 +96,12 @@ public final class Rights {
 
     private void add(AccessRule rule) {
         Resource resource = rule.resource();
-        rules.computeIfAbsent(resource, none -> new ArrayList<>())
-                .add(address(rule.host()).map(rule::from).orElse(rule));
+        rules.computeIfAbsent(resource, none -> new ArrayList<>()).add(rule);
+        if (!rule.host().equals(Names.ANY)) {
+            Subnet.parse(rule.host()).ifPresent(subnet -> subnetsByHost.put(rule.host(), subnet));
+        }
         if (rule.isPrefix()) {
             prefixLengths.add(resource.name().length());
-        }
-    }
-
-    /** An IP address as connections tell it, however it was written; empty for anything else. */
-    public static Optional<String> address(String written) {
-        try {
-            return written.equals(Names.ANY)
-                    ? Optional.empty()
-                    : Optional.of(InetAddress.ofLiteral(written).getHostAddress());
-        } catch (IllegalArgumentException name) {
-            return Optional.empty();
         }
     }
 
@@ -130,10 +122,11 @@ public final class Rights {
                 return ofCluster;
             }
         }
+        Optional<Subnet> address = addressOf(who);
         return new Verdict(
                 Ground.RULES,
                 Stream.concat(rulesAbout(resource), rulesOfTopic(resource, operation))
-                        .filter(rule -> isFor(rule, who) && isFrom(rule, who) && covers(rule, operation))
+                        .filter(rule -> isFor(rule, who) && isFrom(rule, address) && covers(rule, operation))
                         .max(Comparator.comparing(AccessRule::isDeny)));
     }
 
@@ -170,8 +163,20 @@ public final class Rights {
                 || roles.getOrDefault(who.name(), Set.of()).contains(principal);
     }
 
-    static boolean isFrom(AccessRule rule, Identity who) {
-        return rule.host().equals(Names.ANY) || rule.host().equals(who.host());
+    boolean isFrom(AccessRule rule, Identity who) {
+        return isFrom(rule, addressOf(who));
+    }
+
+    private boolean isFrom(AccessRule rule, Optional<Subnet> address) {
+        Subnet subnet = subnetsByHost.get(rule.host());
+        return subnet == null
+                ? rule.host().equals(Names.ANY)
+                : address.filter(subnet::contains).isPresent();
+    }
+
+    /** A cluster whose ACLs name no host is spared the parsing. */
+    private Optional<Subnet> addressOf(Identity who) {
+        return subnetsByHost.isEmpty() ? Optional.empty() : Subnet.ofAddress(who.host());
     }
 
     static boolean covers(AccessRule rule, Operation operation) {

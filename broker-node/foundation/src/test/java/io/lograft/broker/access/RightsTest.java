@@ -142,12 +142,50 @@ class RightsTest {
                 .isFalse();
     }
 
-    @Test
-    void anAddressCountsHoweverItIsWritten() {
-        assertThat(rights(AccessRule.allow("alice", Operation.READ, "orders").from("::1"))
-                        .decide(ALICE.at("0:0:0:0:0:0:0:1"), Operation.READ, ORDERS)
+    @ParameterizedTest
+    @CsvSource({
+        "::1, 0:0:0:0:0:0:0:1, true",
+        "[2001:DB8::1], 2001:db8:0:0:0:0:0:1, true",
+        "::ffff:10.0.0.1, 10.0.0.1, true",
+        "010.000.000.001, 10.0.0.1, true",
+        "fe80::1, fe80:0:0:0:0:0:0:1%2, true",
+        "fe80::1%absent0, fe80:0:0:0:0:0:0:1%2, true",
+        "172.16.0.0/12, 172.15.255.255, false",
+        "172.16.0.0/12, 172.16.0.0, true",
+        "172.16.0.0/12, 172.31.255.255, true",
+        "172.16.0.0/12, 172.32.0.0, false",
+        "10.1.2.3/8, 10.9.9.9, true",
+        "10.0.0.1/32, 10.0.0.0, false",
+        "0.0.0.0/0, 255.255.255.255, true",
+        "0.0.0.0/0, ::1, false",
+        "::/0, 10.0.0.1, false",
+        "::ffff:10.0.0.0/104, 10.9.9.9, true",
+        "2001:db8::/65, 2001:db8:0:0:7fff:0:0:1, true",
+        "2001:db8::/65, 2001:db8:0:0:8000:0:0:0, false",
+        "fe80::/10, fe80:0:0:0:0:0:0:1%eth0, true",
+        "localhost, 127.0.0.1, false"
+    })
+    void anAddressOrSubnetCountsHoweverItIsWritten(String host, String client, boolean matches) {
+        AccessRule anywhere = AccessRule.allow("alice", Operation.READ, "orders");
+        Identity relayed = Identity.parse(ALICE.at(client).text());
+        assertThat(rights(anywhere.from(host))
+                        .decide(relayed, Operation.READ, ORDERS)
                         .isAllowed())
-                .isTrue();
+                .isEqualTo(matches);
+        assertThat(rights(anywhere, anywhere.from(host).denying())
+                        .decide(relayed, Operation.READ, ORDERS)
+                        .isAllowed())
+                .isEqualTo(!matches);
+    }
+
+    @Test
+    void aDenialThatCanNeverMatchIsANearMiss() {
+        AccessRule anywhere = AccessRule.allow("alice", Operation.READ, "orders");
+        Rights rights = rights(anywhere, anywhere.from("localhost").denying());
+        assertThat(new NearMisses(rights, ALICE, Operation.READ, ORDERS).find())
+                .singleElement()
+                .asString()
+                .contains("can never match");
     }
 
     @ParameterizedTest

@@ -6,6 +6,7 @@ import io.lograft.client.LograftException;
 import io.lograft.client.Operations;
 import io.lograft.client.QuorumDescription;
 import io.lograft.client.StorageStatus;
+import io.lograft.metadata.access.AccessCheck;
 import io.lograft.model.Problem;
 import java.time.Duration;
 import java.time.Instant;
@@ -75,11 +76,21 @@ public record HealthReport(
         return troubles;
     }
 
-    /** Warnings of coming problems, such as a certificate that expires soon. */
+    /** Warnings of coming problems, such as a certificate that expires soon or an ACL that can never match. */
     public static List<String> notes(Admin admin) {
-        return ifAnswered(admin.access()::protection).orElse(List.of()).stream()
+        List<String> notes = new ArrayList<>();
+        ifAnswered(admin.access()::protection).orElse(List.of()).stream()
                 .filter(broker -> !broker.note().isEmpty())
                 .map(broker -> "broker " + broker.brokerId() + ": " + broker.note())
-                .toList();
+                .forEach(notes::add);
+        List<String> unmatched =
+                AccessCheck.neverMatching(ifAnswered(admin.access()::entries).orElse(List.of()));
+        if (!unmatched.isEmpty()) {
+            notes.add(unmatched.getFirst()
+                    + (unmatched.size() == 1
+                            ? ""
+                            : "; lograft security rules names " + (unmatched.size() - 1) + " more"));
+        }
+        return notes;
     }
 }

@@ -5,6 +5,7 @@ import io.lograft.access.AccessRule;
 import io.lograft.access.Names;
 import io.lograft.access.Resource;
 import io.lograft.access.RoleMember;
+import io.lograft.metadata.access.AccessCheck;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
@@ -42,6 +43,10 @@ public record CopiedAcls(List<AccessRule> rules, List<String> notes) {
             notes.add("ACLs are copied only for topics, groups and transactional ids, and not these: "
                     + Amount.some(left));
         }
+        List<String> unmatched = AccessCheck.neverMatching(rules);
+        if (!unmatched.isEmpty()) {
+            notes.add("these ACLs are copied, but have no effect: " + Amount.some(unmatched));
+        }
         List<String> users = principals(rules, Names.USER);
         if (!users.isEmpty()) {
             notes.add("--acls copies no passwords. These users need a password or a certificate here: "
@@ -59,6 +64,14 @@ public record CopiedAcls(List<AccessRule> rules, List<String> notes) {
         if (!source.foreignDenials().isEmpty()) {
             throw refusal("these ACLs of the source deny something, and have no form here: "
                     + Amount.some(source.foreignDenials()) + ". Leave --acls out, and add the ACLs yourself");
+        }
+        // The source's authorizer may know groups or host names. A denial that is here already must not stop later
+        // ones.
+        List<String> unmatched = AccessCheck.neverMatching(rules.stream()
+                .filter(rule -> rule.isDeny() && AccessCheck.clientFault(rule).isPresent() && !here.contains(rule))
+                .toList());
+        if (!unmatched.isEmpty()) {
+            throw refusal(Amount.some(unmatched) + ". Correct that at the source, or leave --acls out");
         }
         Set<String> withMembers = here.stream()
                 .filter(RoleMember.class::isInstance)

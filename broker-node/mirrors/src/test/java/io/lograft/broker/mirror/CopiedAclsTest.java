@@ -47,6 +47,26 @@ final class CopiedAclsTest {
     }
 
     @Test
+    void aDenialToAGroupOrAHostNameIsRefusedUnlessItIsHereAlready() {
+        AccessRule toGroup = new AccessRule("Group:temps", "*", Operation.READ, ALL_READ.resource(), false, true);
+        for (AccessRule denial : List.of(toGroup, ALL_READ.denying().from("kiosk"))) {
+            assertThatThrownBy(() -> CopiedAcls.of(acls(ALL_READ, denial), List.of()))
+                    .hasMessageContaining("can never match");
+            assertThat(CopiedAcls.of(acls(ALL_READ, denial), List.of(denial)).notes())
+                    .singleElement()
+                    .asString()
+                    .contains("have no effect");
+        }
+    }
+
+    @Test
+    void aDenialToASubnetIsCopied() {
+        AccessRule denial = ALL_READ.denying().from("10.0.0.0/8");
+        assertThat(CopiedAcls.of(acls(ALL_READ, denial), List.of()))
+                .isEqualTo(new CopiedAcls(List.of(denial, ALL_READ), List.of()));
+    }
+
+    @Test
     void aclsOnTheClusterStayBehind() {
         CopiedAcls copied = CopiedAcls.of(acls(AccessRule.allow("eve", Operation.ALTER, "cluster")), List.of());
 

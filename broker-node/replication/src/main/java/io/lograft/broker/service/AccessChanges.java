@@ -6,11 +6,14 @@ import io.lograft.access.Quota;
 import io.lograft.access.StoredPassword;
 import io.lograft.broker.access.Audit;
 import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.Gatekeeper;
 import io.lograft.broker.access.Identity;
 import io.lograft.broker.access.Rights;
 import io.lograft.broker.access.SecurityMode;
+import io.lograft.metadata.access.AccessCheck;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import java.util.List;
@@ -29,12 +32,30 @@ public record AccessChanges(CommandSubmitter controller) {
             ErrorCode.SECURITY_DISABLED,
             "this broker is open to all, so users and ACLs would have no effect; run \"lograft security init\" and set security.dir first");
 
+    /** Makes a client's change, unless one of its new entries would not be enforced. */
     public CompletableFuture<CommandReply> alter(
+            Caller caller, List<? extends AccessEntry> put, List<? extends AccessEntry> remove) {
+        return refusalToAdd(caller, put).map(AccessChanges::refused).orElseGet(() -> copy(caller, put, remove));
+    }
+
+    /** Why {@link #alter} would refuse these entries. */
+    public static Optional<Failure> refusalToAdd(Caller caller, List<? extends AccessEntry> put) {
+        int version = caller.gatekeeper().image().metadataVersion();
+        return refusal(caller, put, List.of())
+                .or(() -> put.stream()
+                        .flatMap(entry -> AccessCheck.refusal(entry, version).stream())
+                        .findFirst());
+    }
+
+    /**
+     * Makes a change that comes from a backup or from a mirror's source. An entry that can never match is stored and
+     * later reported, because the operator cannot take it out of a backup.
+     */
+    public CompletableFuture<CommandReply> copy(
             Caller caller, List<? extends AccessEntry> put, List<? extends AccessEntry> remove) {
         Optional<Failure> refusal = refusal(caller, put, remove);
         if (refusal.isPresent()) {
-            return CompletableFuture.completedFuture(
-                    CommandReply.refused(refusal.get().code(), refusal.get().message()));
+            return refused(refusal.get());
         }
         MetadataCommand.AlterAccess change = new MetadataCommand.AlterAccess(
                 List.copyOf(put),
@@ -43,12 +64,21 @@ public record AccessChanges(CommandSubmitter controller) {
                                 outdatedBy(put, caller.gatekeeper().rights()))
                         .distinct()
                         .toList());
-        return submitAudited(caller.gatekeeper().audit(), caller.identity(), change, change);
+        return submitAudited(caller.gatekeeper(), caller.identity(), change, change);
     }
 
     /** Submits a command that makes this change, and writes each entry to the audit log. */
     public CompletableFuture<CommandReply> submitAudited(
-            Audit audit, Identity who, MetadataCommand.AlterAccess change, MetadataCommand command) {
+            Gatekeeper gatekeeper, Identity who, MetadataCommand.AlterAccess change, MetadataCommand command) {
+        ClusterImage image = gatekeeper.image();
+        Optional<Failure> tooNew = change.put().stream()
+                .filter(entry -> !image.access().containsKey(entry.key()))
+                .flatMap(entry -> AccessCheck.refusalBeforeUpgrade(entry, image.metadataVersion()).stream())
+                .findFirst();
+        if (tooNew.isPresent()) {
+            return refused(tooNew.get());
+        }
+        Audit audit = gatekeeper.audit();
         // A broker may die between the commit and its answer, so a line is written before the change is submitted.
         audit(audit, who, change, "requested");
         return audit.whenWritten()
@@ -76,6 +106,10 @@ public record AccessChanges(CommandSubmitter controller) {
                 .filter(StoredPassword::areOfOnePassword)
                 .flatMap(List::stream)
                 .filter(former -> !replaced.contains(former.key()));
+    }
+
+    private static CompletableFuture<CommandReply> refused(Failure why) {
+        return CompletableFuture.completedFuture(CommandReply.refused(why.code(), why.message()));
     }
 
     private static void audit(Audit audit, Identity who, MetadataCommand.AlterAccess change, String outcome) {

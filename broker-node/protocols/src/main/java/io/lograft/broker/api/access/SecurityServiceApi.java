@@ -2,7 +2,6 @@ package io.lograft.broker.api.access;
 
 import io.grpc.stub.StreamObserver;
 import io.lograft.access.AccessEntry;
-import io.lograft.access.AccessRule;
 import io.lograft.access.Names;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
@@ -15,6 +14,7 @@ import io.lograft.broker.access.Rights;
 import io.lograft.broker.service.AccessChanges;
 import io.lograft.broker.transport.Callers;
 import io.lograft.broker.transport.Responder;
+import io.lograft.metadata.access.Subnet;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
 import io.lograft.proto.v1.AlterAccessRequest;
@@ -55,11 +55,6 @@ public final class SecurityServiceApi extends SecurityServiceGrpc.SecurityServic
         if (put.isEmpty() && remove.isEmpty()) {
             Responder.answer(client, AlterAccessResponse.getDefaultInstance());
             return;
-        }
-        for (AccessEntry entry : put) {
-            if (entry instanceof AccessRule rule && !rule.host().equals(Names.ANY)) {
-                address(rule.host());
-            }
         }
         Responder.answerLater(
                 client,
@@ -124,11 +119,11 @@ public final class SecurityServiceApi extends SecurityServiceGrpc.SecurityServic
                                 .build()));
     }
 
-    /** A rule for a host's name would match no client, and one that denies would do so in vain. */
     private static String address(String host) {
-        return Rights.address(host)
-                .orElseThrow(() ->
-                        invalid("the host '" + host + "' is not an IP address; names and ranges are not matched"));
+        if (Subnet.ofAddress(host).isEmpty()) {
+            throw invalid("the host '" + host + "' is not an IP address; name the address of one client");
+        }
+        return host;
     }
 
     private static <T> T valid(Supplier<T> reading) {

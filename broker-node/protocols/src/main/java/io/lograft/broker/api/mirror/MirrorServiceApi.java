@@ -52,7 +52,7 @@ public final class MirrorServiceApi extends MirrorServiceGrpc.MirrorServiceImplB
             }
             return mirrors.create(
                     request,
-                    change -> access.alter(caller.orElseThrow(), change.put(), change.remove())
+                    change -> access.copy(caller.orElseThrow(), change.put(), change.remove())
                             .join());
         });
     }

@@ -108,7 +108,7 @@ public final class RestoreServiceApi extends RestoreServiceGrpc.RestoreServiceIm
             return access.controller().submit(new MetadataCommand.AlterAccess(entries, List.of()));
         }
         AccessEntry ownBlock = new BlockedUser(checked.get().identity().name());
-        return access.alter(
+        return access.copy(
                 checked.get(),
                 entries.stream().filter(entry -> !entry.equals(ownBlock)).toList(),
                 List.of());

@@ -59,10 +59,19 @@ public record AclHandlers(KafkaCluster cluster, AccessChanges changes) {
             AclCreationResult result = new AclCreationResult();
             response.results().add(result);
             try {
-                rules.add(rule(CreateAclsRequest.aclBinding(creation)));
+                AccessRule rule = rule(CreateAclsRequest.aclBinding(creation));
+                AccessChanges.refusalToAdd(call.caller(), List.of(rule))
+                        .ifPresentOrElse(
+                                why -> result.setErrorCode(KafkaErrors.code(ApiKeys.CREATE_ACLS, why.code()))
+                                        .setErrorMessage(why.message()),
+                                () -> rules.add(rule));
             } catch (IllegalArgumentException wrong) {
                 result.setErrorCode(Errors.INVALID_REQUEST.code()).setErrorMessage(wrong.getMessage());
             }
+        }
+        if (rules.isEmpty()) {
+            call.answer(response);
+            return;
         }
         call.answerWith(changes.alter(call.caller(), rules, List.of()).thenApply(reply -> {
             response.results().stream()

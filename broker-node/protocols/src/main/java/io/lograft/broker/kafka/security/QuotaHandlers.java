@@ -87,7 +87,11 @@ public record QuotaHandlers(KafkaCluster cluster, AccessChanges changes) {
             return CompletableFuture.completedFuture(
                     CommandReply.refused(ErrorCode.INVALID_REQUEST, wrong.getMessage()));
         }
-        return validateOnly ? CompletableFuture.completedFuture(CommandReply.OK) : changes.alter(caller, put, remove);
+        return validateOnly
+                ? CompletableFuture.completedFuture(AccessChanges.refusalToAdd(caller, put)
+                        .map(why -> CommandReply.refused(why.code(), why.message()))
+                        .orElse(CommandReply.OK))
+                : changes.alter(caller, put, remove);
     }
 
     private static Quota.Owner owner(Map<String, String> parts) {
