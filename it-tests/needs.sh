@@ -15,6 +15,7 @@ missing_packages() {
   type -P curl > /dev/null || echo curl
   type -P jq > /dev/null || echo jq
   ! wants packaging || type -P systemd-analyze > /dev/null || echo systemd
+  ! wants commands || has_locales || echo locales libc-l10n language-pack-de-base # The last is for Ubuntu.
   type -P shellcheck > /dev/null || echo shellcheck
   examples/python-with grpc google.protobuf > /dev/null && type -P grpc_python_plugin > /dev/null \
     || echo python3-grpcio python3-protobuf protobuf-compiler protobuf-compiler-grpc
@@ -86,6 +87,9 @@ unpack_shipper() {
   (cd target/syslog-ng && apt-get download -q "${packages[@]}" ${libraries[@]+"${libraries[@]}"} > /dev/null &&
     for deb in *.deb; do dpkg-deb -x "$deb" .; done)
 }
+
+# The sources of other locales, and the C library's messages in German.
+has_locales() { [[ -f /usr/share/i18n/locales/tr_TR ]] && compgen -G '/usr/share/locale*/de/LC_MESSAGES/libc.mo' > /dev/null; }
 
 wants_kdc() { wants security || wants packaging; }
 
@@ -174,6 +178,10 @@ tags_to_leave_out() {
   if wants_kdc && ! { has_kdc && type -P kinit > /dev/null; }; then
     echo "Left out: the tests of Kerberos. They need Debian's packages krb5-kdc and krb5-user." >&2
     tags+=,kerberos
+  fi
+  if wants commands && ! has_locales; then
+    echo "Left out: the tests in other locales. They need Debian's packages locales and libc-l10n." >&2
+    tags+=,locales
   fi
   if wants storage && ! type -P weed > /dev/null; then
     echo "Left out: the tests against SeaweedFS. They need its program weed, or micromamba." >&2

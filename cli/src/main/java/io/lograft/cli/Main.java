@@ -170,6 +170,7 @@ public final class Main implements Callable<Integer> {
 
     /** The whole life of the process, for a main class that brings the worker of {@code table run}. */
     public static void runAndExit(String[] args, TableEngine tables) {
+        ProcessLocale.useEnglish();
         PrintStream err = new PrintStream(System.err, true, StandardCharsets.UTF_8);
         KafkaOptions.applyToCommand(System.getenv());
         int status;

@@ -73,7 +73,7 @@ public final class ResultStream extends TextStream {
             this.isPipe = isPipe;
         }
 
-        /** Nothing else than the end of its reader makes writing to a pipe fail. The text is in the user's language. */
+        /** Nothing else than the end of its reader makes writing to a pipe fail. */
         boolean isReaderGone() {
             return isPipe || String.valueOf(failure.getMessage()).contains("Broken pipe");
         }

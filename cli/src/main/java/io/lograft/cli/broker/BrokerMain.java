@@ -22,6 +22,7 @@ import io.lograft.broker.report.Json;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.KafkaOptions;
 import io.lograft.cli.Patience;
+import io.lograft.cli.ProcessLocale;
 import io.lograft.cli.ResultStream;
 import io.lograft.cli.broker.BackgroundStart.Return;
 import io.lograft.metadata.setting.SecuritySettingTable;
@@ -78,6 +79,7 @@ public final class BrokerMain {
     }
 
     private static void becomeBroker(ToIntFunction<BrokerMain> command) {
+        ProcessLocale.useEnglish();
         LoggingSetup.forBroker();
         NodeFactory nodes = reading -> BrokerNode.start(reading, BrokerMain::die);
         ResultStream out = ResultStream.standard();

@@ -1,8 +1,10 @@
 package io.lograft.cli.failover;
 
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.ProcessLocale;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /**
  * Commands of the user as an event, each run by a shell.
@@ -34,7 +36,7 @@ record ShellFault(String strikeCommand, String healCommand) implements Fault {
 
     /** Runs a command; its output becomes the message if it fails. */
     static void run(String command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder("/bin/sh", "-c", command)
+        Process process = ProcessLocale.usersProgram(List.of("/bin/sh", "-c", command))
                 .redirectErrorStream(true)
                 .start();
         process.getOutputStream().close();

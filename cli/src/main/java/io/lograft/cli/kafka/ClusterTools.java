@@ -9,6 +9,7 @@ import java.io.PrintStream;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.common.Node;
 
@@ -75,10 +76,11 @@ final class ClusterTools {
                 .max()
                 .orElse(10);
         String format = "%-10s %-" + hostWidth + "s %-10s %-" + rackWidth + "s %-10s %-15s";
-        out.println(format.formatted("ID", "HOST", "PORT", "RACK", "STATE", "ENDPOINT_TYPE"));
+        out.println(String.format(Locale.ROOT, format, "ID", "HOST", "PORT", "RACK", "STATE", "ENDPOINT_TYPE"));
         for (Node node : brokers) {
             String state = node.isFenced() ? "fenced" : "unfenced";
-            out.println(format.formatted(node.id(), node.host(), node.port(), node.rack(), state, "broker"));
+            out.println(String.format(
+                    Locale.ROOT, format, node.id(), node.host(), node.port(), node.rack(), state, "broker"));
         }
     }
 

@@ -5,6 +5,7 @@ import io.lograft.cli.CliFailure;
 import io.lograft.cli.FileTrouble;
 import io.lograft.cli.KafkaOptions;
 import io.lograft.cli.Main;
+import io.lograft.cli.ProcessLocale;
 import io.lograft.cli.Result;
 import io.lograft.cli.ResultStream;
 import io.lograft.cli.TextStream;
@@ -99,6 +100,7 @@ public final class KafkaTools {
 
     /** The first argument is the name of the tool, as {@code kafka-topics.sh}. */
     public static void main(String[] args) {
+        ProcessLocale.useEnglish();
         System.setProperty(LoggingSetup.KAFKA_TOOL_PROPERTY, "true");
         KafkaOptions.applyToCommand(System.getenv());
         PrintStream err = new PrintStream(System.err, true, StandardCharsets.UTF_8);

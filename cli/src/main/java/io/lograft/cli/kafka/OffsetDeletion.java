@@ -6,6 +6,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.clients.admin.Admin;
@@ -31,7 +32,8 @@ record OffsetDeletion(String group, List<String> topics) implements Translation.
                 .mapToInt(partition -> partition.topic().length())
                 .reduce(WIDTH_MIN, Math::max);
         String format = "%-" + width + "s %-10s %-15s";
-        List<String> rows = new ArrayList<>(List.of("", format.formatted("TOPIC", "PARTITION", "STATUS")));
+        List<String> rows =
+                new ArrayList<>(List.of("", String.format(Locale.ROOT, format, "TOPIC", "PARTITION", "STATUS")));
         List<KafkaException> refusals = new ArrayList<>();
         for (TopicPartition partition : partitions) {
             String status = "Successful";
@@ -41,7 +43,7 @@ record OffsetDeletion(String group, List<String> topics) implements Translation.
                 refusals.add(e);
                 status = "Error: " + e.getMessage();
             }
-            rows.add(format.formatted(partition.topic(), partition.partition(), status));
+            rows.add(String.format(Locale.ROOT, format, partition.topic(), partition.partition(), status));
         }
         if (refusals.isEmpty()) {
             out.println("Request succeeded for deleting offsets from group " + group + ".");

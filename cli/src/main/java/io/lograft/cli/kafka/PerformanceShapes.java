@@ -11,7 +11,7 @@ import java.util.Locale;
 final class PerformanceShapes {
     private static final double MEBIBYTE = 1 << 20;
     private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss:SSS").withZone(ZoneId.systemDefault());
+            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss:SSS", Locale.ROOT).withZone(ZoneId.systemDefault());
 
     private PerformanceShapes() {}
 

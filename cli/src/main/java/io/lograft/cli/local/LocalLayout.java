@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -134,8 +135,13 @@ record LocalLayout(Path directory, PortLayout ports, int brokerCount) {
         config.put("broker.id", Integer.toString(brokerId));
         config.put(
                 "listeners",
-                "grpc://%1$s:%2$d,raft://%1$s:%3$d,http://%1$s:%4$d"
-                                .formatted(HOST, ports.grpc(brokerId), ports.raft(brokerId), ports.http(brokerId))
+                String.format(
+                                Locale.ROOT,
+                                "grpc://%1$s:%2$d,raft://%1$s:%3$d,http://%1$s:%4$d",
+                                HOST,
+                                ports.grpc(brokerId),
+                                ports.raft(brokerId),
+                                ports.http(brokerId))
                         + kafkaAddress(brokerId)
                                 .filter(address -> extras.contains(Extra.KAFKA))
                                 .map(address -> ",kafka://" + address)

@@ -1,6 +1,7 @@
 package io.lograft.cli.queue;
 
 import io.lograft.broker.report.QueueWords;
+import io.lograft.cli.ProcessLocale;
 import io.lograft.client.ConsumerRecord;
 import java.io.IOException;
 import java.io.InputStream;
@@ -77,7 +78,7 @@ final class RecordProgram {
 
     /** Waits for the program's end. Throws IOException if it cannot be started. A null value is an empty input. */
     Exit run(byte[] value, Map<String, String> variables) throws IOException, InterruptedException {
-        ProcessBuilder builder = new ProcessBuilder(command);
+        ProcessBuilder builder = ProcessLocale.usersProgram(command);
         // A worker that another worker's program has started must not pass on that record's key.
         builder.environment().keySet().removeIf(name -> name.startsWith(PREFIX));
         builder.environment().putAll(variables);

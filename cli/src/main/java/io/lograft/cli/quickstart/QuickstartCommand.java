@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -63,7 +64,11 @@ public final class QuickstartCommand implements Callable<Integer> {
             long start = System.nanoTime();
             notes.println("Starting three brokers, data in " + directory + " …");
             cluster.start(TIMEOUT);
-            notes.printf("  all ready after %.1f s at %s%n", (System.nanoTime() - start) / 1e9, cluster.bootstrap());
+            notes.printf(
+                    Locale.ROOT,
+                    "  all ready after %.1f s at %s%n",
+                    (System.nanoTime() - start) / 1e9,
+                    cluster.bootstrap());
             Outcome outcome = new Quickstart(cluster, lines, notes, context.err()).run();
             print(context, cluster, outcome);
             if (!outcome.isGood()) {

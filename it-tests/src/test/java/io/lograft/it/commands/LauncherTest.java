@@ -95,7 +95,8 @@ class LauncherTest {
 
     @Test
     void aContainerHasUtf8AndAllStandardStreams() throws Exception {
-        assertThat(container("echo \"$LC_ALL\"", "topic list").orFail()).isEqualTo("C.UTF-8\n");
+        assertThat(container("echo \"${LC_ALL:-$LC_CTYPE}\"", "topic list").orFail())
+                .isEqualTo("C.UTF-8\n");
         assertThat(container("readlink /proc/self/fd/0 /proc/self/fd/2", "topic list <&- 2>&-")
                         .orFail())
                 .isEqualTo("/dev/null\n/dev/null\n");

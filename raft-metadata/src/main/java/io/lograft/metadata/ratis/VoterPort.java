@@ -26,8 +26,8 @@ final class VoterPort {
         try {
             return !connects(voter);
         } catch (IOException failed) {
-            return failed instanceof ConnectException
-                    && String.valueOf(failed.getMessage()).contains("refused");
+            // The time limit ends an unanswered attempt before the system does, and with another type.
+            return failed instanceof ConnectException;
         }
     }
 

@@ -51,7 +51,10 @@ final class BrokerProbe {
         loop.execute(() -> new Attempts(broker, callback).next());
     }
 
-    /** True where the other host refused the connection, which takes a host that is up and a port without listener. */
+    /**
+     * True where the other host refused the connection, which takes a host that is up and a port without listener. Netty
+     * gives timeouts and other errors the same type, so the text decides. A broker's main class keeps that in English.
+     */
     static boolean isRefusal(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof ConnectException

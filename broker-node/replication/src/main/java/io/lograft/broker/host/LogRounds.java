@@ -2,6 +2,7 @@ package io.lograft.broker.host;
 
 import java.io.IOException;
 import java.util.Collection;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -88,8 +89,8 @@ final class LogRounds {
                     "{}: {} {} of {} partitions",
                     round.where(),
                     round.verb(),
-                    String.format("%,d", now),
-                    String.format("%,d", count));
+                    String.format(Locale.ROOT, "%,d", now),
+                    String.format(Locale.ROOT, "%,d", count));
         }
     }
 }

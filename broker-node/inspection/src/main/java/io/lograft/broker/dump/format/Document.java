@@ -2,6 +2,7 @@ package io.lograft.broker.dump.format;
 
 import io.lograft.broker.report.Json;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -62,7 +63,7 @@ public record Document(String kind, @Json.Flat Record fields) {
         if (c == '"' || c == '\\') {
             text.append('\\').append(c);
         } else if (Character.isISOControl(c)) {
-            text.append(String.format("\\u%04x", (int) c));
+            text.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
         } else {
             text.append(c);
         }

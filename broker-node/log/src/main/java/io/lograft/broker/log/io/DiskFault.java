@@ -23,7 +23,7 @@ public enum DiskFault {
     /** Nothing in the directory is to be trusted or used any more. */
     DIRECTORY;
 
-    /** The system's messages that concern the whole disk; the JDK tells these apart by the text only. */
+    /** The system's messages that concern the whole disk; the JDK tells these apart by the text only, which is kept English. */
     private static final List<String> OF_ALL_FILES = List.of(
             "input/output error",
             "read-only file system",

@@ -302,8 +302,8 @@ public final class NioFileStore implements FileStore {
     }
 
     /**
-     * Gives "no space left" and "quota exceeded" their own type. The JDK tells them by the message only, which is in
-     * the system's language; so a disk without room is asked, too.
+     * Gives "no space left" and "quota exceeded" their own type. The JDK tells them by the message only, and C libraries
+     * word it differently; so a disk without room is asked, too.
      */
     IOException named(IOException failure) {
         return isFull(String.valueOf(failure.getMessage()))

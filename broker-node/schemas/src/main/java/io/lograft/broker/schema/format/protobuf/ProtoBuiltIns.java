@@ -36,6 +36,7 @@ import io.lograft.broker.schema.format.ParsedSchema;
 import io.lograft.broker.schema.format.SchemaSource;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /** The files that serializers import without a reference. */
@@ -130,7 +131,12 @@ final class ProtoBuiltIns {
         return new SchemaSource(
                 "google/protobuf/" + language + "_features.proto",
                 "edition = '2023'; package pb; import 'google/protobuf/descriptor.proto';"
-                        + " message %s { %s } extend google.protobuf.FeatureSet { %s %s; }"
-                                .formatted(type, members, type, extension));
+                        + String.format(
+                                Locale.ROOT,
+                                " message %s { %s } extend google.protobuf.FeatureSet { %s %s; }",
+                                type,
+                                members,
+                                type,
+                                extension));
     }
 }
