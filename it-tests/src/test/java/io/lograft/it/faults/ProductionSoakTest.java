@@ -52,7 +52,7 @@ class ProductionSoakTest {
     private static final int BROKERS = 5;
     private static final int CORES = 16;
     private static final String TABLE = "named";
-    private static final Release RELEASE = Release.of("0.4.0");
+    private static final Release RELEASE = Release.of("0.5.0");
     private static final Duration USUAL_TIME = Duration.ofMinutes(10);
     private static final Duration SAMPLE_INTERVAL = Duration.ofMinutes(2);
     private static final Duration CALM = Duration.ofSeconds(10);

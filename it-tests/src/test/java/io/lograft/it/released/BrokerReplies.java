@@ -84,6 +84,15 @@ final class BrokerReplies {
         cluster balance status
         """;
 
+    /** For the data of a release with topic policies and restore points. */
+    private static final String COMMANDS_WITH_POLICIES = """
+        broker config --set topic.policy.partitions.min=2
+        topic violations
+        broker config --remove topic.policy.partitions.min
+        topic describe renamed
+        cluster backup
+        """;
+
     /** These metrics come with the first collection of garbage, whenever that is. */
     private static final String OF_COLLECTIONS = "jvm_gc_pause";
 
@@ -97,7 +106,8 @@ final class BrokerReplies {
         Map<String, Map<String, String>> replies = new LinkedHashMap<>();
         String commands = COMMANDS
                 + (release.hasBucket() ? COMMANDS_WITH_BUCKET : "")
-                + (release.hasSchemas() ? COMMANDS_WITH_SCHEMAS : "");
+                + (release.hasSchemas() ? COMMANDS_WITH_SCHEMAS : "")
+                + (release.hasPolicies() ? COMMANDS_WITH_POLICIES : "");
         commands.lines().forEach(command -> {
             String line = command.replace("{log}", logDirectory.toString());
             replies.put(command, JsonShape.of(reply(bootstrap, line)));

@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  *       whose objects and backups are in {@code data/bucket}
  *   <li>from 0.4.0 on, {@code ReleasedSchemas.java}: the same for schemas, and for records that only the journal has
  *   <li>of 0.4.0, {@code stages.tar.gz}: a bucket with stages, a queue and a deleted topic, made by {@code ReleasedStages.java}
+ *   <li>from 0.5.0 on, {@code script.sh}: a script that wrote over HTTP, restored a topic and set a policy, and checks them
  * </ul>
  */
 public record Release(Path directory) {
@@ -67,6 +68,11 @@ public record Release(Path directory) {
     /** Whether it had the schema registry, the journal and healing, which came together. */
     boolean hasSchemas() {
         return Files.exists(file("ReleasedSchemas.java"));
+    }
+
+    /** Whether it had plain HTTP, topic policies and restore points, which came together. */
+    boolean hasPolicies() {
+        return Files.exists(file("script.sh"));
     }
 
     /** The class path of this version: its own jars, with today's versions of the libraries. */

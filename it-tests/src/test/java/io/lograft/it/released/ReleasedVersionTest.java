@@ -9,6 +9,7 @@ import io.lograft.client.queue.QueueConsumer;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.Operator;
+import io.lograft.it.fixtures.Shell;
 import io.lograft.it.hosts.Commands;
 import io.lograft.metadata.command.MetadataVersion;
 import java.io.ByteArrayOutputStream;
@@ -41,7 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * and of today, and commands, options, JSON fields, settings and metrics are still there.
  *
  * <p>To keep what a new version promises: give it a directory with what {@link Release} lists, and run this test with
- * {@code -Dlograft.rewrite=true} on that version, which writes {@code replies.txt} and {@code metrics.txt}.
+ * {@code -Dlograft.rewrite=true} on that version, which writes {@code replies.txt} and {@code metrics.txt} if they are missing.
  */
 @Tag("upgrade")
 class ReleasedVersionTest {
@@ -63,7 +64,8 @@ class ReleasedVersionTest {
     private static final Map<String, Set<String>> TODAYS_OPTIONS = new HashMap<>();
 
     @RegisterExtension
-    final ClusterProcesses broker = new ClusterProcesses(1).withKafka().withRegistry();
+    final ClusterProcesses broker =
+            new ClusterProcesses(1).withKafka().withRegistry().withRest();
 
     @TempDir
     Path directory;
@@ -92,11 +94,14 @@ class ReleasedVersionTest {
         if (release.speaksKafka()) {
             checkWithKafkasClients(release);
         }
+        if (release.hasPolicies()) {
+            checkWithScript(release);
+        }
 
         Map<String, Map<String, String>> replies =
                 BrokerReplies.commands(release, broker.address(1), ClusterProcesses.logDirectory(directory, 1));
         Set<String> metrics = BrokerReplies.metrics("127.0.0.1:" + (broker.grpcPort(1) + 2));
-        if (Boolean.getBoolean("lograft.rewrite")) {
+        if (Boolean.getBoolean("lograft.rewrite") && !Files.exists(release.file("replies.txt"))) {
             Files.write(release.file("replies.txt"), lines(replies));
             Files.write(release.file("metrics.txt"), metrics);
         }
@@ -133,6 +138,9 @@ class ReleasedVersionTest {
         if (release.hasSchemas()) {
             // The backup is older than the topic whose records only the journal has.
             checkSchemas(operator);
+        }
+        if (release.hasPolicies()) {
+            checkWithScript(release);
         }
         if (release.hasBucket()) {
             checkTransactionsAndQueue(release, release.classPath());
@@ -201,6 +209,9 @@ class ReleasedVersionTest {
         if (release.hasSchemas()) {
             checkSchemas(operator);
         }
+        if (release.hasPolicies()) {
+            checkWithScript(release);
+        }
         operator.runs("storage verify");
     }
 
@@ -249,6 +260,22 @@ class ReleasedVersionTest {
     private void checkTransactionsAndQueue(Release release, String sdk) {
         assertThat(program(release, sdk, "ReleasedMore", "check", broker.address(1)))
                 .contains("all is there");
+    }
+
+    /** The script reads the restored topic with the command line and over HTTP, and has a topic refused by the policy. */
+    private void checkWithScript(Release release) throws Exception {
+        String script = release.file("script.sh").toString();
+        assertThat(Shell.asBuilt()
+                        .with("no_proxy", "*")
+                        .run(
+                                Operator.WAIT,
+                                "bash",
+                                script,
+                                "check",
+                                broker.address(1),
+                                "http://" + broker.restAddress(1))
+                        .orFail())
+                .isEqualTo("ok\n");
     }
 
     private static void checkSchemas(Operator operator) {
