@@ -72,7 +72,8 @@ final class RandomCommandsTest {
         Map<ErrorCode, Integer> outcomes = new EnumMap<>(ErrorCode.class);
         int unclean = 0;
         int finished = 0;
-        for (int step = 0; step < STEPS; step++) {
+        // A reassignment rarely reaches its end, and each new metadata version changes what a seed draws.
+        for (int step = 0; step < (finished == 0 ? 4 * STEPS : STEPS); step++) {
             MetadataCommand command = command(random, world.image());
             assertThat(CommandCodec.fromBytes(CommandCodec.toBytes(command))).isEqualTo(command);
             ClusterImage before = world.image();
