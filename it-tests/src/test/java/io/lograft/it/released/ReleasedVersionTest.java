@@ -201,8 +201,8 @@ class ReleasedVersionTest {
                         IntStream.range(0, 60).filter(i -> i % 3 != 2).boxed().toList());
         assertThat(operator.runs("topic list")).contains("codec-zstd", "table", "by-kafka", "jobs-dead");
         assertThat(operator.runs("group list")).contains("by-classic", "by-consumer");
-        // The broker that wrote the data of 0.4.0 was killed before the first backup of its queue.
-        if (!release.equals(Release.of("0.4.0"))) {
+        // The brokers that wrote the data of these versions were killed before the first backup of their queue.
+        if (!List.of(Release.of("0.4.0"), Release.of("0.5.0")).contains(release)) {
             assertThat(operator.runs("queue describe work")).contains("jobs-dead");
         }
         assertThat(operator.runs("security rules")).contains("alice", "shop-prices");
