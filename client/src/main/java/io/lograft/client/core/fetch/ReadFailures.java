@@ -8,7 +8,7 @@ import io.lograft.model.Failure;
  * normal during a failover, so they count only when they keep recurring. A warning follows once {@link
  * io.lograft.client.core.WarningSchedule} has seen them count for a while. Owned by: client loop.
  */
-public final class ReadFailures {
+final class ReadFailures {
     static final long RECURRING_MS = 3_000;
 
     /**
@@ -24,7 +24,7 @@ public final class ReadFailures {
     private long expiresMs = Long.MIN_VALUE;
 
     /** Records that a fetch was refused, or that its stream broke. */
-    public void fetchFailed(Failure failure, long nowMs) {
+    void fetchFailed(Failure failure, long nowMs) {
         if (nowMs >= expiresMs) {
             firstMs = nowMs;
         }
@@ -52,7 +52,7 @@ public final class ReadFailures {
     }
 
     /** Returns why the reader cannot read, or null. */
-    public Failure current(long nowMs) {
+    Failure current(long nowMs) {
         return nowMs < expiresMs ? reported : null;
     }
 }

@@ -335,7 +335,7 @@ public final class WorkerRuntime {
         if (problem.code() != ErrorCode.BUSY) {
             session.metadata().suspect();
         }
-        warnings.failed(leader, problem, ClientLoop.nowMs());
+        warnings.failed(leader, problem, ClientLoop.nowMs()).forEach(onWarning);
     }
 
     /** Runs once a second until the worker stops. */

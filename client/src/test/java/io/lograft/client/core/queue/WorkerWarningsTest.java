@@ -8,8 +8,9 @@ import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class WorkerWarningsTest {
     private static final Failure BROKEN = new Failure(ErrorCode.UNAVAILABLE, "the stream broke");
@@ -17,38 +18,33 @@ class WorkerWarningsTest {
 
     private final WorkerWarnings warnings = new WorkerWarnings("mailer");
 
-    @Test
-    void theRecordsOfOneLeaderDoNotHideTheFailuresOfAnother() {
-        List<String> told = duringAMinute(nowMs -> {
-            warnings.failed(1, BROKEN, nowMs);
+    @ParameterizedTest
+    @ValueSource(longs = {1_000, 20_000})
+    void theRecordsOfOneLeaderDoNotHideTheFailuresOfAnother(long jobMs) {
+        List<String> told = new ArrayList<>();
+        for (long nowMs = 0; nowMs < 60_000; nowMs += jobMs) {
+            told.addAll(warnings.failed(1, BROKEN, nowMs));
             warnings.answered(2);
-        });
+        }
 
         assertThat(told).containsExactly("queue mailer gives no records at broker 1, retrying: " + BROKEN);
     }
 
     @Test
-    void aFailureThatABusyWorkerHasNotRetriedIsNotTold() {
-        warnings.failed(1, BROKEN, -3_000);
-        warnings.failed(1, BROKEN, 0);
-
-        assertThat(duringAMinute(nowMs -> {})).isEmpty();
+    void failuresThatHavePassedAreNotTold() {
+        assertThat(warnings.failed(1, BROKEN, 0)).isEmpty();
+        warnings.answered(1);
+        assertThat(warnings.failed(1, BROKEN, 60_000)).isEmpty();
+        warnings.assign(Map.of(PARTITION, 2));
+        warnings.assign(Map.of(PARTITION, 1));
+        assertThat(warnings.failed(1, BROKEN, 120_000)).isEmpty();
     }
 
     @Test
-    void aPartitionWithoutALeaderIsToldInsteadOfItsFormerLeader() {
-        warnings.failed(1, new Failure(ErrorCode.STORAGE_ERROR, "the disk has failed"), 0);
+    void aPartitionThatStaysWithoutALeaderIsTold() {
         warnings.assign(Map.of(PARTITION, -1));
 
-        assertThat(duringAMinute(nowMs -> {})).containsExactly("partition mails-0 has no leader; waiting for one");
-    }
-
-    private List<String> duringAMinute(LongConsumer eachSecond) {
-        List<String> told = new ArrayList<>();
-        for (long nowMs = 0; nowMs < 60_000; nowMs += 1_000) {
-            eachSecond.accept(nowMs);
-            told.addAll(warnings.due(nowMs));
-        }
-        return told;
+        assertThat(warnings.due(0)).isEmpty();
+        assertThat(warnings.due(10_000)).containsExactly("partition mails-0 has no leader; waiting for one");
     }
 }
