@@ -121,11 +121,12 @@ class FailureTest {
         fake.faults(partition -> fake.leader(PARTITION) == 1 ? Fault.SILENCE : Fault.NONE);
         CompletableFuture<RecordMetadata> sent = cluster.producer().send(ProducerRecord.of("orders", "1"));
 
-        asked.get(10, TimeUnit.SECONDS);
+        asked.get(30, TimeUnit.SECONDS);
+        // From now on only the watch that the client already has can tell it the new leader.
+        var unused = fake.ignoreWatches(1);
         fake.moveLeader(PARTITION, 3);
 
-        // Left for the others in turn, the first broker would be watched again after four seconds.
-        assertThat(sent.get(3, TimeUnit.SECONDS).offset()).isZero();
+        assertThat(sent.get(30, TimeUnit.SECONDS).offset()).isZero();
     }
 
     @Test
