@@ -7,6 +7,7 @@ import io.lograft.access.Quota;
 import io.lograft.access.RoleMember;
 import io.lograft.access.Scram;
 import io.lograft.access.StoredPassword;
+import io.lograft.metadata.access.AccessCheck;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MirrorChange;
@@ -52,6 +53,16 @@ public final class AccessMerge {
                 case null, default -> isPut ? Stage.ADD_GRANTS : Stage.REMOVE_GRANTS;
             };
         }
+
+        boolean restricts(int metadataVersion) {
+            return switch (stage()) {
+                case ADD_BANS ->
+                    AccessCheck.refusal(entry.orElseThrow(), metadataVersion).isEmpty();
+                case REMOVE_GRANTS -> entry.isPresent();
+                // A role may have denials as well as grants.
+                case ADD_ROLES, REMOVE_ROLES, ADD_GRANTS, REMOVE_BANS -> false;
+            };
+        }
     }
 
     private AccessMerge() {}
@@ -59,7 +70,30 @@ public final class AccessMerge {
     /** The commands, which must be submitted one after the other; none if the source has changed nothing. */
     public static List<MirrorChange.CopyAccess> changes(
             String mirror, FollowedAccess followed, List<AccessEntry> source, Collection<AccessEntry> here) {
+        return commands(mirror, followed, steps(followed.seen(), source, here));
+    }
+
+    /**
+     * The part of {@link #changes} that admits no more users than before: revocations, and the denials and blocks that
+     * this metadata version enforces. It is safe to copy while the rest is refused.
+     */
+    public static List<MirrorChange.CopyAccess> restrictions(
+            String mirror,
+            FollowedAccess followed,
+            List<AccessEntry> source,
+            Collection<AccessEntry> here,
+            int metadataVersion) {
         List<Step> steps = steps(followed.seen(), source, here);
+        steps.removeIf(step -> !step.restricts(metadataVersion));
+        return commands(mirror, followed, steps);
+    }
+
+    /** True if the source had this entry when it was copied last, even if this cluster has removed it since. */
+    public static boolean wasCopied(AccessEntry entry, FollowedAccess followed) {
+        return followed.seen().contains(fingerprint(entry));
+    }
+
+    private static List<MirrorChange.CopyAccess> commands(String mirror, FollowedAccess followed, List<Step> steps) {
         steps.sort(Comparator.comparing(Step::stage));
         List<MirrorChange.CopyAccess> changes = new ArrayList<>();
         for (int from = 0; from < steps.size(); from += STEPS_PER_COMMAND) {

@@ -29,11 +29,10 @@ public record CopiedAcls(List<AccessRule> rules, List<String> notes) {
         List<AccessRule> rules = new ArrayList<>();
         List<String> left = new ArrayList<>(source.foreign());
         for (AccessRule rule : source.rules()) {
-            // They would make the source's brokers and operators administrators here.
-            if (rule.resource().type() == Resource.Type.CLUSTER) {
-                left.add(rule.toString());
-            } else {
+            if (isCopied(rule)) {
                 rules.add(rule);
+            } else {
+                left.add(rule.toString());
             }
         }
         rules.sort(Comparator.comparing(rule -> !rule.isDeny()));
@@ -60,13 +59,18 @@ public record CopiedAcls(List<AccessRule> rules, List<String> notes) {
         return new CopiedAcls(rules, notes);
     }
 
+    /** ACLs on the cluster would make the source's brokers and operators administrators here. */
+    public static boolean isCopied(AccessRule rule) {
+        return rule.resource().type() != Resource.Type.CLUSTER;
+    }
+
     private static void checkDenials(SourceCluster.Acls source, List<AccessRule> rules, Collection<AccessEntry> here) {
         if (!source.foreignDenials().isEmpty()) {
             throw refusal("these ACLs of the source deny something, and have no form here: "
                     + Amount.some(source.foreignDenials()) + ". Leave --acls out, and add the ACLs yourself");
         }
-        // The source's authorizer may know groups or host names. A denial that is here already must not stop later
-        // ones.
+        // The source's authorizer may know groups or host names.
+        // A denial that is here already must not stop later ones.
         List<String> unmatched = AccessCheck.neverMatching(rules.stream()
                 .filter(rule -> rule.isDeny() && AccessCheck.clientFault(rule).isPresent() && !here.contains(rule))
                 .toList());

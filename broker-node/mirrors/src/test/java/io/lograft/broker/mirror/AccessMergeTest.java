@@ -84,6 +84,25 @@ final class AccessMergeTest {
         assertThat(changes.getLast().change().remove()).containsExactly(ALICE.denying());
     }
 
+    @Test
+    void whileTheRestIsRefusedOnlyRevocationsAndEnforcedDenialsFollow() {
+        assertThat(copy(ALICE, BOB.denying())).hasSize(2);
+        BlockedUser block = new BlockedUser("eve");
+        List<AccessEntry> source =
+                List.of(BOB, BOB.denying().from("kiosk"), BOB.denying().from("10.0.0.0/8"), block);
+
+        AccessMerge.restrictions(
+                        MIRROR,
+                        model.progress().access(),
+                        source,
+                        model.image().access().values(),
+                        MetadataVersion.SUBNET_ACLS - 1)
+                .forEach(change -> assertThat(model.change(change).message()).isEmpty());
+
+        assertThat(model.image().access().values()).containsExactlyInAnyOrder(BOB.denying(), block);
+        assertThat(copy(BOB, block)).as("once the source is corrected").containsExactlyInAnyOrder(BOB, block);
+    }
+
     private Collection<AccessEntry> copy(AccessEntry... source) {
         changes(List.of(source))
                 .forEach(change -> assertThat(model.change(change).message()).isEmpty());

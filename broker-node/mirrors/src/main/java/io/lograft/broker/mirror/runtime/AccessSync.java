@@ -5,6 +5,7 @@ import io.lograft.access.BlockedUser;
 import io.lograft.access.StoredPassword;
 import io.lograft.broker.mirror.AccessMerge;
 import io.lograft.broker.mirror.CopiedAcls;
+import io.lograft.broker.mirror.MirrorException;
 import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.Mirror;
@@ -12,6 +13,7 @@ import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.MirrorsImage;
 import io.lograft.model.Amount;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,13 +25,15 @@ import java.util.stream.Collectors;
  *
  * @param entries those of the source that are copied
  * @param notes sentences about what is left out
+ * @param refusal why it is not safe to copy all of the entries
  */
 record AccessSync(
         MirrorContext context,
         Mirror mirror,
         FollowedAccess.Scope scope,
         List<AccessEntry> entries,
-        List<String> notes) {
+        List<String> notes,
+        Optional<MirrorException> refusal) {
     /** Reads and applies what the mirror follows, which may be nothing. */
     static CompletableFuture<Void> follow(MirrorContext context, Mirror mirror, MirrorLoop loop) {
         MirrorsImage mirrors = context.image().mirrors();
@@ -37,25 +41,46 @@ record AccessSync(
         boolean isReplaced = !mirrors.named(mirror.name()).map(Mirror::source).equals(Optional.of(mirror.source()));
         return isReplaced || scope == FollowedAccess.Scope.NONE
                 ? CompletableFuture.completedFuture(null)
-                : read(context, mirror, loop.source(), scope).thenCompose(AccessSync::apply);
+                : fetch(context, mirror, loop.source(), scope).thenCompose(AccessSync::applyOrRestrict);
     }
 
-    /** Changes nothing yet. */
+    /** Changes nothing yet, and fails if the entries cannot be copied safely. */
     static CompletableFuture<AccessSync> read(
+            MirrorContext context, Mirror mirror, SourceCluster source, FollowedAccess.Scope scope) {
+        return fetch(context, mirror, source, scope).thenCompose(AccessSync::checked);
+    }
+
+    private static CompletableFuture<AccessSync> fetch(
             MirrorContext context, Mirror mirror, SourceCluster source, FollowedAccess.Scope scope) {
         return source.view(List.of())
                 .thenApply(view -> view.checkedFor(mirror).anyBroker())
                 .thenCompose(broker -> switch (scope) {
                     case NONE ->
-                        CompletableFuture.completedFuture(new AccessSync(context, mirror, scope, List.of(), List.of()));
+                        CompletableFuture.completedFuture(
+                                new AccessSync(context, mirror, scope, List.of(), List.of(), Optional.empty()));
                     case ACLS -> source.acls(broker).thenApply(acls -> ofAcls(context, mirror, acls));
                     case USERS -> source.users(broker).thenApply(all -> ofUsers(context, mirror, all));
                 });
     }
 
     private static AccessSync ofAcls(MirrorContext context, Mirror mirror, SourceCluster.Acls all) {
-        CopiedAcls acls = CopiedAcls.of(all, context.image().access().values());
-        return new AccessSync(context, mirror, FollowedAccess.Scope.ACLS, List.copyOf(acls.rules()), acls.notes());
+        ClusterImage image = context.image();
+        FollowedAccess.Scope scope = FollowedAccess.Scope.ACLS;
+        FollowedAccess followed =
+                image.mirrors().progress(mirror.name()).access().in(scope);
+        // A denial that the operator has removed here is not copied again, so it cannot be a reason to refuse.
+        List<AccessEntry> known = new ArrayList<>(image.access().values());
+        all.rules().stream()
+                .filter(rule -> AccessMerge.wasCopied(rule, followed))
+                .forEach(known::add);
+        try {
+            CopiedAcls acls = CopiedAcls.of(all, known);
+            return new AccessSync(context, mirror, scope, List.copyOf(acls.rules()), acls.notes(), Optional.empty());
+        } catch (MirrorException unsafe) {
+            List<AccessEntry> rules = List.copyOf(
+                    all.rules().stream().filter(CopiedAcls::isCopied).toList());
+            return new AccessSync(context, mirror, scope, rules, List.of(), Optional.of(unsafe));
+        }
     }
 
     /** The source must not be able to lock out the operator who has to fail over. */
@@ -70,7 +95,8 @@ record AccessSync(
                 ? List.of()
                 : List.of("these are not copied, because they concern super users of this cluster: "
                         + Amount.some(bySuperUser.get(true)));
-        return new AccessSync(context, mirror, FollowedAccess.Scope.USERS, bySuperUser.get(false), notes);
+        return new AccessSync(
+                context, mirror, FollowedAccess.Scope.USERS, bySuperUser.get(false), notes, Optional.empty());
     }
 
     List<MirrorChange.CopyAccess> changes() {
@@ -84,8 +110,34 @@ record AccessSync(
 
     /** Stops at the first refusal, and fails with it. */
     CompletableFuture<Void> apply() {
+        return submit(changes());
+    }
+
+    /** One entry that cannot be copied must not preserve the rights that the source has taken away. */
+    private CompletableFuture<Void> applyOrRestrict() {
+        return checked()
+                .thenCompose(AccessSync::apply)
+                .exceptionallyCompose(
+                        failure -> submit(restrictions()).thenCompose(done -> CompletableFuture.failedFuture(failure)));
+    }
+
+    private CompletableFuture<AccessSync> checked() {
+        return refusal.isPresent()
+                ? CompletableFuture.failedFuture(refusal.get())
+                : CompletableFuture.completedFuture(this);
+    }
+
+    private List<MirrorChange.CopyAccess> restrictions() {
+        ClusterImage image = context.image();
+        FollowedAccess followed =
+                image.mirrors().progress(mirror.name()).access().in(scope);
+        return AccessMerge.restrictions(
+                mirror.name(), followed, entries, image.access().values(), image.metadataVersion());
+    }
+
+    private CompletableFuture<Void> submit(List<MirrorChange.CopyAccess> changes) {
         CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
-        for (MirrorChange.CopyAccess change : changes()) {
+        for (MirrorChange.CopyAccess change : changes) {
             done = done.thenCompose(before -> context.access().submit(change)).thenAccept(MirrorContext::check);
         }
         return done;
