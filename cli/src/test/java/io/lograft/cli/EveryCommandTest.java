@@ -128,6 +128,7 @@ class EveryCommandTest {
                         "added: deny User:jörg to write topic:größe*"),
                 new Row(Cluster.TOPICS, "security revoke jörg read topic:größe", "removed: allow User:jörg to read"),
                 new Row(Cluster.TOPICS, "security revoke jörg write topic:größe", "nothing was changed", 1),
+                new Row(Cluster.TOPICS, "security grant user:jörg read topic:x --deny", "would have no effect", 1),
                 new Row(Cluster.TOPICS, "security rules jörg", "topic:größe"),
                 new Row(Cluster.TOPICS, "security explain jörg read größe", "denied: no rule about topic:größe"),
                 new Row(Cluster.TOPICS, "security role add admin jörg", "added: role admin of User:jörg"),

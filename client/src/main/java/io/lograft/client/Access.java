@@ -29,7 +29,7 @@ public final class Access {
      * Why a user may do something, or not.
      *
      * @param isEnforced false where the broker lets in requests that the rules deny
-     * @param nearMisses rules that would allow it but for one difference
+     * @param nearMisses rules that would change the answer but for one difference
      */
     public record Explanation(boolean isAllowed, boolean isEnforced, String reason, List<String> nearMisses) {}
 

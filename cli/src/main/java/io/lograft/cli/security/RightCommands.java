@@ -9,11 +9,14 @@ import io.lograft.broker.report.AccessJson;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.Result;
 import io.lograft.client.Access;
+import io.lograft.client.LograftException;
 import io.lograft.metadata.access.AccessCheck;
 import io.lograft.metadata.access.Subnet;
+import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -89,11 +92,20 @@ final class RightCommands {
                 "  lograft security grant Role:shop write,create 'topic:shop-*'"
             })
     static final class Grant extends SecurityVerb {
+        /** These would be taken for the beginning of a user's name, and the broker cannot tell that they are not. */
+        private static final Pattern MISTYPED_PRINCIPAL = Pattern.compile("(?!User:|Role:)(?i:user|role|group):");
+
         @Mixin
         private Rules rules;
 
         @Override
         void run(CliContext context) {
+            if (rules.isDeny && MISTYPED_PRINCIPAL.matcher(rules.who).lookingAt()) {
+                throw new LograftException(
+                        ErrorCode.INVALID_REQUEST,
+                        "a principal is NAME, User:NAME or Role:NAME, so a denial for '" + rules.who
+                                + "' would have no effect; if that is a user's whole name, write User:" + rules.who);
+            }
             add(rules.named());
         }
     }

@@ -17,16 +17,20 @@ public record Subnet(int addressBits, int prefixBits, BigInteger prefix) {
     private static final int IPV4_BITS = 32;
     private static final int IPV6_BITS = 128;
 
-    /** Java would read the short form 192.168/16 as 192.0.0.168/16, so IPv4 needs all four numbers. */
-    private static final Pattern CIDR = Pattern.compile("(?<address>(\\d+\\.){3}\\d+|[^/:]*:[^/]*)/(?<bits>\\d{1,3})");
+    /** Java would read the short form 192.168.1 as 192.168.0.1, so IPv4 needs all four numbers. */
+    private static final Pattern FORM =
+            Pattern.compile("(?<address>(\\d+\\.){3}\\d+|[^/:]*:[^/]*)(/(?<bits>\\d{1,3}))?");
 
     /** A zone, as in fe80::1%eth0, names an interface of one machine, and means nothing to the other brokers. */
     private static final Pattern ZONE = Pattern.compile("%[\\w.-]+");
 
     /** Reads an address or a subnet such as {@code 10.0.0.0/8}, and is empty for anything else. It looks up no name. */
     public static Optional<Subnet> parse(String text) {
-        Matcher cidr = CIDR.matcher(text);
+        Matcher cidr = FORM.matcher(text);
         if (!cidr.matches()) {
+            return Optional.empty();
+        }
+        if (cidr.group("bits") == null) {
             return ofAddress(text);
         }
         String address = cidr.group("address");
