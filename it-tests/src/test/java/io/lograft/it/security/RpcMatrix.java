@@ -245,7 +245,10 @@ abstract class RpcMatrix {
                         call(channel(raft, cluster.files.root()), vote, "", new Metadata()),
                         call(broker, change, "", new Metadata())))
                 .allMatch(answer -> answer.contains("serves Raft to brokers"));
-        assertThat(call(broker, vote, "", new Metadata())).doesNotContain("serves Raft to brokers", "UNAVAILABLE");
+        // A broker's request is admitted and read. This empty one then fails, because it names no recipient.
+        assertThat(call(broker, vote, "", new Metadata()))
+                .contains("leads to voter 1-")
+                .doesNotContain("serves Raft to brokers");
     }
 
     /** Plaintext for a holder of null. */
