@@ -397,6 +397,11 @@ public final class Consumer implements AutoCloseable {
         warnings.sendTo(listener);
     }
 
+    /** Returns why records do not come right now. Ask before you take an empty poll for the end, as a warning takes seconds. */
+    public List<String> currentWarnings() {
+        return List.copyOf(warnings.current(assigned.byName().keySet(), group).values());
+    }
+
     /** Makes a poll that waits, or else the next one, return. May be called from any thread. */
     public void wakeup() {
         feed.wakeUp();

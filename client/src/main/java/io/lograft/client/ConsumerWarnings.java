@@ -43,6 +43,11 @@ final class ConsumerWarnings {
             return;
         }
         checkedNs = System.nanoTime();
+        troubles.dueWarnings(current(assigned, group), ClientLoop.nowMs()).forEach(listener);
+    }
+
+    /** Returns the text of each present problem, by its subject. */
+    Map<String, String> current(Collection<TopicPartition> assigned, GroupParticipant group) {
         Map<String, String> wrong = new TreeMap<>();
         session.metadata()
                 .outage()
@@ -69,7 +74,7 @@ final class ConsumerWarnings {
                     .ifPresent(failure -> wrong.putIfAbsent(
                             partition.toString(), "partition " + partition + " cannot be read, retrying: " + failure));
         }
-        troubles.dueWarnings(wrong, ClientLoop.nowMs()).forEach(listener);
+        return wrong;
     }
 
     private static boolean hasNoLeader(ClusterView view, TopicPartition partition) {

@@ -120,7 +120,7 @@ final class GroupReading {
     private boolean read() {
         long left = task.maxMessages();
         while (left > 0
-                && printer.isAwaitingMore()
+                && printer.awaitsMoreFrom(consumer)
                 && !isEnding
                 && !Thread.currentThread().isInterrupted()
                 && !isAtEnd()) {

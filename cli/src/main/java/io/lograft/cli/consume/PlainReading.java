@@ -114,7 +114,7 @@ final class PlainReading {
 
     private void print(Consumer consumer, Map<TopicPartition, Long> ends) {
         while (left > 0
-                && printer.isAwaitingMore()
+                && printer.awaitsMoreFrom(consumer)
                 && !Thread.currentThread().isInterrupted()
                 && !(task.isUntilEnd() && isAtEnd(consumer, ends))
                 && printer.isRead()) {

@@ -1,8 +1,10 @@
 package io.lograft.cli.consume;
 
 import io.lograft.broker.report.Json;
+import io.lograft.broker.text.TerminalText;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
+import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerRecord;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -46,11 +48,18 @@ final class RecordPrinter implements AutoCloseable {
         this.silenceMax = silenceMax;
     }
 
-    /** False once no record has come for too long. */
-    boolean isAwaitingMore() {
+    /** False once no record has come for too long. If that is because the consumer cannot read, it says so. */
+    boolean awaitsMoreFrom(Consumer consumer) {
         long nowNs = System.nanoTime();
         lastRecordNs = lastRecordNs == null ? nowNs : lastRecordNs;
-        return silenceMax == null || nowNs - lastRecordNs < silenceMax.toNanos();
+        if (silenceMax == null || nowNs - lastRecordNs < silenceMax.toNanos()) {
+            return true;
+        }
+        for (String warning : consumer.currentWarnings()) {
+            context.err()
+                    .println("warning: records may be missing at the timeout: " + TerminalText.escapeLine(warning));
+        }
+        return false;
     }
 
     /** False once the output has no reader. Throws {@link CliFailure} where they cannot be written. */

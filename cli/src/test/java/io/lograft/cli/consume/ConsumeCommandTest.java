@@ -109,6 +109,18 @@ class ConsumeCommandTest {
     }
 
     @Test
+    void aTimeoutNamesThePartitionsThatWereNotRead() throws InterruptedException {
+        fake.createTopic("orders", 1);
+        write(0, "a");
+        fake.moveLeader(FIRST, -1);
+
+        Running reader = new Running("consume", "orders", "--from-beginning", "--timeout-ms", "300");
+
+        assertThat(reader.await()).isZero();
+        assertThat(reader.err()).contains("records may be missing", "partition orders-0 has no leader");
+    }
+
+    @Test
     void withoutCommitsAGroupStaysWhereItIs() throws InterruptedException {
         fake.createTopic("orders", 1);
         write(0, "a", "b", "c");

@@ -114,6 +114,11 @@ public final class QueueConsumer implements AutoCloseable {
         warningListener = Objects.requireNonNull(listener, "listener");
     }
 
+    /** Returns why some records do not come right now. Ask before you take an empty {@link #receive} for an empty queue. */
+    public List<String> currentWarnings() {
+        return subscribed().currentWarnings();
+    }
+
     /** The worker's id in the queue's description. */
     public String memberId() {
         return member;

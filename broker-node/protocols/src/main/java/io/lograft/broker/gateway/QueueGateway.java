@@ -50,6 +50,9 @@ record QueueGateway(Function<Optional<Identity>, SharedUserClients.Lease> client
                             .setReceipt(delivery.receipt());
                 }
             }
+            if (!response.hasRecord()) {
+                worker.currentWarnings().stream().findFirst().ifPresent(response::setWarning);
+            }
             return response.build();
         }
     }

@@ -24,7 +24,9 @@ final class RestQueues {
         given.all("topic").forEach(topic -> request.addTopics(topic.toStringUtf8()));
         ReceiveOneResponse received = call.ask(LogServiceGrpc.getReceiveOneMethod(), request.build());
         if (!received.hasRecord()) {
-            return NO_CONTENT;
+            // The warning names the queue, and a header takes only printable ASCII.
+            String warning = received.getWarning().replaceAll("[^ -~]", "?");
+            return warning.isEmpty() ? NO_CONTENT : NO_CONTENT.with("Lograft-Warning", warning);
         }
         return JsonBodies.response(200, json -> {
             json.writeStartObject();

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Decides when a worker warns that some of its queue's records do not come. Each leader is judged alone, so that the
@@ -16,7 +17,10 @@ public final class WorkerWarnings {
     private final String queue;
     private final WarningSchedule schedule = new WarningSchedule();
     private final Map<Integer, WarningSchedule> failingLeaders = new HashMap<>();
-    private List<TopicPartition> leaderless = List.of();
+    private final Map<Integer, String> lastFailures = new TreeMap<>();
+
+    /** The warning of each partition without a leader, by the partition's name. */
+    private final Map<String, String> leaderless = new TreeMap<>();
 
     public WorkerWarnings(String queue) {
         this.queue = queue;
@@ -25,9 +29,13 @@ public final class WorkerWarnings {
     /** Sets the leaders of the queue's partitions, with -1 for none. */
     public void assign(Map<TopicPartition, Integer> leaders) {
         failingLeaders.keySet().retainAll(leaders.values());
-        leaderless = leaders.keySet().stream()
-                .filter(partition -> leaders.get(partition) < 0)
-                .toList();
+        lastFailures.keySet().retainAll(leaders.values());
+        leaderless.clear();
+        leaders.forEach((partition, leader) -> {
+            if (leader < 0) {
+                leaderless.put(partition.toString(), "partition " + partition + " has no leader; waiting for one");
+            }
+        });
     }
 
     /**
@@ -36,6 +44,7 @@ public final class WorkerWarnings {
      */
     public List<String> failed(int leader, Failure failure, long nowMs) {
         String warning = "queue " + queue + " gives no records at broker " + leader + ", retrying: " + failure;
+        lastFailures.put(leader, warning);
         return failingLeaders
                 .computeIfAbsent(leader, id -> new WarningSchedule())
                 .dueWarnings(Map.of(queue, warning), nowMs);
@@ -44,13 +53,17 @@ public final class WorkerWarnings {
     /** Records that a leader has served all of its partitions. */
     public void answered(int leader) {
         failingLeaders.remove(leader);
+        lastFailures.remove(leader);
     }
 
     /** Returns the due warnings of partitions without a leader. Call it about once a second. */
     public List<String> due(long nowMs) {
-        Map<String, String> problems = new TreeMap<>();
-        leaderless.forEach(partition ->
-                problems.put(partition.toString(), "partition " + partition + " has no leader; waiting for one"));
-        return schedule.dueWarnings(problems, nowMs);
+        return schedule.dueWarnings(leaderless, nowMs);
+    }
+
+    /** Returns all present problems, also those that have not lasted long enough for a warning. */
+    public List<String> current() {
+        return Stream.concat(leaderless.values().stream(), lastFailures.values().stream())
+                .toList();
     }
 }

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -101,6 +102,13 @@ public final class WorkerRuntime {
             }
         });
         done.join();
+    }
+
+    /** Returns why some records do not come right now. */
+    public List<String> currentWarnings() {
+        List<String> current = new CopyOnWriteArrayList<>();
+        onLoop(() -> current.addAll(warnings.current()));
+        return List.copyOf(current);
     }
 
     public synchronized void renewByItself() {

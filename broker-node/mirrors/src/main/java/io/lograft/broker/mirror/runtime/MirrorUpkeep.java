@@ -142,7 +142,7 @@ final class MirrorUpkeep implements MirrorLoop.Work {
                     accessNotes = List.of();
                     copiedAtMs.put(ACCESS, nowMs());
                 }),
-                trouble -> accessNotes = List.of("changes of ACLs and users are not copied now: " + trouble),
+                trouble -> accessNotes = List.of("changes of ACLs and users are not all copied now: " + trouble),
                 () -> accessAtMs = nowMs() + context.settings().topicsInterval().toMillis());
     }
 
