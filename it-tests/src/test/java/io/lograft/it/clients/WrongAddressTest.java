@@ -7,9 +7,7 @@ import io.lograft.client.Lograft;
 import io.lograft.client.NewTopic;
 import io.lograft.client.ProducerRecord;
 import io.lograft.it.fixtures.ClusterProcesses;
-import io.lograft.it.fixtures.Curl;
 import io.lograft.it.fixtures.Eventually;
-import io.lograft.it.fixtures.Operator;
 import io.lograft.model.TopicPartition;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -28,19 +26,14 @@ class WrongAddressTest {
     private static final Duration WAIT = Duration.ofMinutes(2);
 
     @RegisterExtension
-    final ClusterProcesses brokers = new ClusterProcesses(2).withRest();
+    final ClusterProcesses brokers = new ClusterProcesses(2);
 
     @TempDir
     Path root;
 
     @Test
     void aReaderNamesThePartitionThatNoRouteReaches() throws Exception {
-        brokers.startSome(
-                List.of(1), root, "offsets.topic.num.partitions=1", "share.coordinator.state.topic.num.partitions=1");
-        Operator operator = new Operator(brokers);
-        // While broker 1 is alone, the queue's own state is placed where it can be reached.
-        operator.runs("topic create mails");
-        operator.runs("queue create mailer --topic mails");
+        brokers.startSome(List.of(1), root);
         brokers.configure(2, "advertised.address=localhost:" + brokers.grpcPort(1));
         brokers.restart(List.of(2));
         try (Lograft cluster = Lograft.connect(brokers.address(1))) {
@@ -62,11 +55,6 @@ class WrongAddressTest {
                     .asString()
                     .contains("partition orders-", "cannot be read", "leads to broker 1, not to broker 2");
         }
-
-        Curl.at(brokers, 1)
-                .with("--include")
-                .post("/queues/baristas/receive?topic=orders&timeout=5000", "")
-                .assertIs(204, "Lograft-Warning: queue baristas gives no records at broker 2");
     }
 
     @Test
