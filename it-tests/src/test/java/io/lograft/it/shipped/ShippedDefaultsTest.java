@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Brokers on a host, with the defaults that the other tests always replace. */
-@Tag("packaging")
+@Tag("operations")
 @Tag("root")
 @Tag("programs")
 class ShippedDefaultsTest {
