@@ -13,7 +13,7 @@ import io.lograft.client.ClusterDescription;
 import io.lograft.client.LeaderElection;
 import io.lograft.client.Lograft;
 import io.lograft.client.TopicDescription;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.model.Amount;
 import io.lograft.model.SealedNames;
 import io.lograft.model.TopicPartition;
@@ -278,7 +278,7 @@ final class BackupCommands {
         private static List<String> waitingTopics(Admin admin) {
             List<String> names = new ArrayList<>();
             ClusterDescription cluster = admin.describeCluster();
-            if (cluster.gaps().awaitsResume() && cluster.metadataVersion() >= MetadataVersion.BROKER_HEALTH) {
+            if (cluster.gaps().awaitsResume() && Feature.SEALED_TOPICS.isSupportedAt(cluster.metadataVersion())) {
                 admin.storage().status("").deletedTopics().stream()
                         .filter(topic -> !topic.brokersWithLogs().isEmpty())
                         .forEach(topic -> names.add(SealedNames.of(topic.name(), topic.id())));

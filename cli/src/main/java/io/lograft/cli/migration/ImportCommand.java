@@ -9,6 +9,7 @@ import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.TopicDescription;
 import io.lograft.client.TopicListing;
+import io.lograft.metadata.command.Feature;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
@@ -52,8 +53,6 @@ final class ImportCommand implements Callable<Integer> {
 
     /** A cluster refuses to create this topic for a user, so it is imported only if {@code --topic} names it. */
     private static final String SCHEMAS = InternalTopic.SCHEMAS.topicName();
-    /** The metadata version from which every broker takes batches of other logs. */
-    private static final int VERSION_MIN = 2;
 
     private static final Duration VERSION_WAIT = Duration.ofSeconds(3);
     private static final long VERSION_POLL_MS = 100;
@@ -155,7 +154,10 @@ final class ImportCommand implements Callable<Integer> {
     /** A new cluster takes the latest version a moment after its start. */
     private static void awaitVersion(Lograft cluster) throws InterruptedException {
         if (!new Patience(VERSION_WAIT)
-                .until(() -> cluster.admin().describeCluster().metadataVersion() >= VERSION_MIN, VERSION_POLL_MS)) {
+                .until(
+                        () -> Feature.KAFKA_IMPORT.isSupportedAt(
+                                cluster.admin().describeCluster().metadataVersion()),
+                        VERSION_POLL_MS)) {
             throw new LograftException(
                     ErrorCode.UNSUPPORTED_VERSION,
                     "the cluster's metadata version does not support imports: upgrade all brokers, then run lograft metadata"

@@ -6,7 +6,7 @@ import io.lograft.client.Admin;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Lograft;
 import io.lograft.client.reassign.ReassignmentOptions;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.model.Amount;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +51,7 @@ public final class DecommissionCommand extends EvacuationVerb {
                             + (isDraining ? "; to end its drain: lograft broker undrain " + brokerId : ""));
         }
         String task = "decommission broker " + brokerId;
-        if (described.metadataVersion() >= MetadataVersion.STORED_PROCEDURES) {
+        if (Feature.HEALING.isSupportedAt(described.metadataVersion())) {
             evacuation.checkUnlessOrdered(List.of(brokerId));
             admin.balance().decommission(brokerId, throttle);
             evacuation.await(task);

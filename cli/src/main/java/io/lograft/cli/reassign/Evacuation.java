@@ -13,7 +13,7 @@ import io.lograft.client.StorageStatus;
 import io.lograft.client.TopicDescription;
 import io.lograft.client.reassign.ReassignmentOptions;
 import io.lograft.client.reassign.ReassignmentOutcome;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.model.Amount;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -108,7 +108,8 @@ public final class Evacuation {
                     .filter(holdup -> holdup.isBlocking() && holdup.brokerId() == brokerId && told.add(holdup.text()))
                     .forEach(holdup -> context.err().println("waiting: " + BalanceFindings.sentence(holdup)));
         });
-        if (Patience.throughOutage(admin::describeCluster).metadataVersion() >= MetadataVersion.BROKER_HEALTH) {
+        if (Feature.SEALED_TOPICS.isSupportedAt(
+                Patience.throughOutage(admin::describeCluster).metadataVersion())) {
             awaitDeletedTopics();
         }
     }

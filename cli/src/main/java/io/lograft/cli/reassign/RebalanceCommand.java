@@ -14,7 +14,7 @@ import io.lograft.client.Lograft;
 import io.lograft.client.Operations;
 import io.lograft.client.TopicDescription;
 import io.lograft.client.reassign.ReassignmentOptions;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.model.Amount;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
@@ -93,7 +93,7 @@ public final class RebalanceCommand extends ReassignVerb {
         Operations.ClusterLoad load = admin.operations().load();
         List<TopicDescription> topics = Moves.topics(admin);
         List<Loaded> parts = parts(topics, load, live);
-        boolean asksController = described.metadataVersion() >= MetadataVersion.STORED_PROCEDURES;
+        boolean asksController = Feature.HEALING.isSupportedAt(described.metadataVersion());
         Map<TopicPartition, List<Integer>> targets;
         if (asksController) {
             targets =

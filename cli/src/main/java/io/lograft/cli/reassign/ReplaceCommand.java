@@ -9,7 +9,7 @@ import io.lograft.client.Admin;
 import io.lograft.client.BalanceDescription;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Lograft;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.model.Amount;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -55,7 +55,7 @@ public final class ReplaceCommand extends EvacuationVerb {
         }
         Evacuation evacuation = new Evacuation(context, admin, oldId, patience);
         // An older cluster refuses the order, and says what to do.
-        if (before.metadataVersion() >= MetadataVersion.STORED_PROCEDURES) {
+        if (Feature.HEALING.isSupportedAt(before.metadataVersion())) {
             evacuation.checkUnlessOrdered(List.of(oldId));
         }
         admin.balance().replace(oldId, newId, throttle);

@@ -11,7 +11,7 @@ import io.lograft.broker.access.login.SubjectNames;
 import io.lograft.broker.kafka.security.PrincipalRules;
 import io.lograft.client.tls.PublicFiles;
 import io.lograft.client.tls.TlsFiles;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import java.io.IOException;
@@ -84,7 +84,7 @@ class BrokerCertificatesTest {
         new HolderFiles(files.broker(1), "clients-ca").hold(partner);
         certificates = read(SubjectNames.WHOLE_SUBJECT);
 
-        clock.raiseMetadataVersion(MetadataVersion.ACCESS);
+        clock.raiseMetadataVersion(Feature.ACCESS_CONTROL.version());
         assertThat(userOf(alice)).isEqualTo("alice");
         assertThat(userOf(signed("CN=admin,O=Partner", partner))).isEqualTo("CN=admin,O=Partner");
         assertThat(certificates.upgradeObstacle().orElseThrow())
@@ -94,14 +94,14 @@ class BrokerCertificatesTest {
         assertThat(chosen.identify(alice.chain(), "").name()).isEqualTo("CN=alice,O=Shop");
         assertThat(chosen.upgradeObstacle()).isEmpty();
 
-        clock.raiseMetadataVersion(MetadataVersion.KAFKA_PARITY);
+        clock.raiseMetadataVersion(Feature.CERTIFICATE_SUBJECTS.version());
         assertThat(userOf(alice)).isEqualTo("CN=alice,O=Shop");
         assertThat(certificates.upgradeObstacle()).isEmpty();
     }
 
     @Test
     void lograftsOwnAuthorityIsNoObstacleToAnUpgrade() {
-        clock.raiseMetadataVersion(MetadataVersion.ACCESS);
+        clock.raiseMetadataVersion(Feature.ACCESS_CONTROL.version());
         assertThat(certificates.upgradeObstacle()).isEmpty();
     }
 
@@ -117,7 +117,7 @@ class BrokerCertificatesTest {
                         RefusedException.class,
                         refused -> assertThat(refused.refusal().code()).isEqualTo(ErrorCode.UNAVAILABLE));
 
-        clock.raiseMetadataVersion(MetadataVersion.ACCESS);
+        clock.raiseMetadataVersion(Feature.ACCESS_CONTROL.version());
         assertThat(certificates.identify(alice, "").name()).isEqualTo("alice");
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Operator;
 import io.lograft.it.schema.RegistryCalls;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataVersion;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -53,7 +54,7 @@ class SchemaUpgradeTest {
 
     private static Release lastWithoutSchemas() throws IOException {
         for (Release release : Release.all()) {
-            if (release.metadataVersion() == MetadataVersion.STORED_PROCEDURES - 1) {
+            if (release.metadataVersion() == Feature.SCHEMAS.version() - 1) {
                 return release;
             }
         }

@@ -20,7 +20,7 @@ import io.lograft.access.Quota;
 import io.lograft.access.Resource;
 import io.lograft.access.RoleMember;
 import io.lograft.access.StoredPassword;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import java.util.Collection;
@@ -54,10 +54,10 @@ public final class AccessCheck {
         boolean isForSubnet = entry instanceof AccessRule rule
                 && rule.host().contains("/")
                 && hostFault(rule.host()).isEmpty();
-        return isForSubnet && metadataVersion < MetadataVersion.SUBNET_ACLS
+        return isForSubnet && !Feature.SUBNET_ACLS.isSupportedAt(metadataVersion)
                 ? Optional.of(new Failure(
                         ErrorCode.UNSUPPORTED_VERSION,
-                        "the subnet in \"" + entry + "\" needs metadata version " + MetadataVersion.SUBNET_ACLS
+                        "the subnet in \"" + entry + "\" needs metadata version " + Feature.SUBNET_ACLS.version()
                                 + ", and this cluster has " + metadataVersion
                                 + "; upgrade all brokers, and run: lograft metadata upgrade"))
                 : Optional.empty();

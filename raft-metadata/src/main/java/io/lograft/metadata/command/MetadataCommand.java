@@ -3,6 +3,7 @@ package io.lograft.metadata.command;
 import io.lograft.access.AccessEntry;
 import io.lograft.metadata.setting.BalanceSettingTable;
 import io.lograft.metadata.setting.HealthSettingTable;
+import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.metadata.setting.PolicySettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
@@ -10,6 +11,7 @@ import io.lograft.model.TopicId;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -44,7 +46,7 @@ public sealed interface MetadataCommand {
     record ForgetBroker(BrokerRef broker) implements MetadataCommand {
         @Override
         public int neededVersion() {
-            return MetadataVersion.FORGETS_BROKERS;
+            return Feature.FORGET_BROKER.version();
         }
     }
 
@@ -58,7 +60,7 @@ public sealed interface MetadataCommand {
 
         @Override
         public int neededVersion() {
-            return MetadataVersion.KAFKA_ADDRESSES;
+            return Feature.KAFKA_ADDRESSES.version();
         }
     }
 
@@ -153,7 +155,7 @@ public sealed interface MetadataCommand {
     record UndrainBroker(BrokerRef broker) implements MetadataCommand {
         @Override
         public int neededVersion() {
-            return MetadataVersion.BROKER_HEALTH;
+            return Feature.UNDRAIN.version();
         }
     }
 
@@ -190,7 +192,7 @@ public sealed interface MetadataCommand {
      *
      * @param partitionCount the number that the topic has afterwards
      * @param placementSeed random, as for a new topic
-     * @param timeMs set by the controller from {@link MetadataVersion#TOPIC_GROWTH} on, else 0
+     * @param timeMs set by the controller from {@link Feature#TOPIC_GROWTH} on, else 0
      */
     record AddPartitions(String name, int partitionCount, long placementSeed, long timeMs) implements MetadataCommand {
         public AddPartitions(String name, int partitionCount, long placementSeed) {
@@ -206,7 +208,7 @@ public sealed interface MetadataCommand {
     record AddMissingReplicas() implements MetadataCommand {
         @Override
         public int neededVersion() {
-            return MetadataVersion.TOPIC_GROWTH;
+            return Feature.TOPIC_GROWTH.version();
         }
     }
 
@@ -223,7 +225,7 @@ public sealed interface MetadataCommand {
 
         @Override
         public int neededVersion() {
-            return MetadataVersion.PLACEMENTS;
+            return Feature.REPLICA_ASSIGNMENTS.version();
         }
     }
 
@@ -235,7 +237,7 @@ public sealed interface MetadataCommand {
 
         @Override
         public int neededVersion() {
-            return MetadataVersion.PLACEMENTS;
+            return Feature.REPLICA_ASSIGNMENTS.version();
         }
     }
 
@@ -269,7 +271,7 @@ public sealed interface MetadataCommand {
         public int neededVersion() {
             return changes.stream()
                     .mapToInt(MetadataCommand::neededVersion)
-                    .reduce(MetadataVersion.KAFKA_PARITY, Math::max);
+                    .reduce(Feature.BATCHED_TOPIC_CHANGES.version(), Math::max);
         }
     }
 
@@ -283,6 +285,11 @@ public sealed interface MetadataCommand {
     record AlterSettings(
             SettingsOwner owner, SortedMap<String, String> set, SortedSet<String> remove, boolean validateOnly)
             implements MetadataCommand {
+        private static final Set<String> RACK_AND_LOGGING_KEYS = Set.of(
+                OperationsSettingTable.RACK.key(),
+                OperationsSettingTable.LOGGING_LEVEL.key(),
+                OperationsSettingTable.LOGGING_FORMAT.key());
+
         public AlterSettings {
             set = Collections.unmodifiableSortedMap(new TreeMap<>(set));
             remove = Collections.unmodifiableSortedSet(new TreeSet<>(remove));
@@ -290,15 +297,22 @@ public sealed interface MetadataCommand {
 
         @Override
         public int neededVersion() {
-            if (set.keySet().stream().anyMatch(key -> HealthSettingTable.has(key) || PolicySettingTable.has(key))) {
-                return MetadataVersion.BROKER_HEALTH;
+            return set.keySet().stream()
+                    .mapToInt(key -> featureOf(key).version())
+                    .reduce(Feature.DYNAMIC_SETTINGS.version(), Math::max);
+        }
+
+        private static Feature featureOf(String key) {
+            if (HealthSettingTable.has(key)) {
+                return Feature.BROKER_HEALTH;
             }
-            if (set.keySet().stream().anyMatch(BalanceSettingTable::has)) {
-                return MetadataVersion.STORED_PROCEDURES;
+            if (PolicySettingTable.has(key)) {
+                return Feature.TOPIC_POLICIES;
             }
-            return set.keySet().stream().anyMatch(MetadataVersion.OPERATIONS_KEYS::contains)
-                    ? MetadataVersion.OPERATIONS
-                    : MetadataVersion.SETTINGS;
+            if (BalanceSettingTable.has(key)) {
+                return Feature.HEALING;
+            }
+            return RACK_AND_LOGGING_KEYS.contains(key) ? Feature.RACKS_AND_LOGGING : Feature.DYNAMIC_SETTINGS;
         }
     }
 
@@ -311,7 +325,7 @@ public sealed interface MetadataCommand {
 
         @Override
         public int neededVersion() {
-            return MetadataVersion.ACCESS;
+            return Feature.ACCESS_CONTROL.version();
         }
     }
 
@@ -320,9 +334,9 @@ public sealed interface MetadataCommand {
         @Override
         public int neededVersion() {
             return switch (change) {
-                case MirrorChange.OfStandby any -> MetadataVersion.BROKER_HEALTH;
-                case MirrorChange.OfProgress any -> MetadataVersion.STORED_PROCEDURES;
-                default -> MetadataVersion.KAFKA_PARITY;
+                case MirrorChange.OfStandby any -> Feature.STANDBY_MIRRORS.version();
+                case MirrorChange.OfProgress any -> Feature.MIRROR_PROGRESS.version();
+                default -> Feature.MIRRORS.version();
             };
         }
     }
@@ -339,7 +353,7 @@ public sealed interface MetadataCommand {
             implements MetadataCommand {
         @Override
         public int neededVersion() {
-            return MetadataVersion.KAFKA_PARITY;
+            return Feature.REMOTE_STORAGE.version();
         }
     }
 
@@ -347,7 +361,7 @@ public sealed interface MetadataCommand {
     record ConfirmTail(BrokerRef leader, int leaderEpoch, PartitionId partition) implements MetadataCommand {
         @Override
         public int neededVersion() {
-            return MetadataVersion.BROKER_HEALTH;
+            return Feature.SEALED_TOPICS.version();
         }
     }
 
@@ -366,7 +380,7 @@ public sealed interface MetadataCommand {
 
         @Override
         public int neededVersion() {
-            return MetadataVersion.KAFKA_PARITY;
+            return Feature.REMOTE_STORAGE.version();
         }
     }
 
@@ -384,11 +398,11 @@ public sealed interface MetadataCommand {
                             .map(shape -> shape.topic().growth())
                             .anyMatch(growth -> !growth.offsetGaps().isEmpty()
                                     || !growth.renamedEpochs().isEmpty())) {
-                return MetadataVersion.BROKER_HEALTH;
+                return Feature.OFFSET_JUMPS.version();
             }
             boolean hasNameOrTime = step instanceof RestoreStep.Undelete undelete
                     && (!undelete.newName().isEmpty() || undelete.timeMs() != 0);
-            return hasNameOrTime ? MetadataVersion.STORED_PROCEDURES : MetadataVersion.KAFKA_PARITY;
+            return hasNameOrTime ? Feature.RESTORE_EPOCHS.version() : Feature.REMOTE_STORAGE.version();
         }
     }
 
@@ -435,7 +449,7 @@ public sealed interface MetadataCommand {
     sealed interface OfHealing extends MetadataCommand {
         @Override
         default int neededVersion() {
-            return MetadataVersion.STORED_PROCEDURES;
+            return Feature.HEALING.version();
         }
     }
 
@@ -460,7 +474,7 @@ public sealed interface MetadataCommand {
     record SetStandIn(BrokerId broker, Optional<BrokerId> standsInFor) implements OfHealing {
         @Override
         public int neededVersion() {
-            return MetadataVersion.BROKER_HEALTH;
+            return Feature.LENT_VOTES.version();
         }
     }
 
@@ -475,7 +489,7 @@ public sealed interface MetadataCommand {
 
         @Override
         public int neededVersion() {
-            return MetadataVersion.BROKER_HEALTH;
+            return Feature.BROKER_HEALTH.version();
         }
     }
 }

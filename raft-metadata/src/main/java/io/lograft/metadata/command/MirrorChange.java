@@ -40,7 +40,7 @@ public sealed interface MirrorChange {
     /** A leader has passed over offsets that the source no longer has. */
     record Skip(PartitionId partition, TopicLink.Gap gap) implements MirrorChange {}
 
-    /** A change of a {@link MirrorProgress}, which needs {@link MetadataVersion#STORED_PROCEDURES}. */
+    /** A change of a {@link MirrorProgress}, which needs {@link Feature#MIRROR_PROGRESS}. */
     sealed interface OfProgress extends MirrorChange {
         String mirror();
     }
@@ -73,7 +73,7 @@ public sealed interface MirrorChange {
     /** Replaces {@link MirrorProgress#groupsAtRisk}. */
     record NameGroupsAtRisk(String mirror, SortedMap<String, List<String>> groups) implements OfProgress {}
 
-    /** A change that needs {@link MetadataVersion#BROKER_HEALTH}. */
+    /** A change that needs {@link Feature#STANDBY_MIRRORS}. */
     sealed interface OfStandby extends MirrorChange {}
 
     /** 0 removes the limit. */

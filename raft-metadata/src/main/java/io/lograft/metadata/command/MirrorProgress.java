@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What a mirror must remember if a broker dies. Stored from {@link MetadataVersion#STORED_PROCEDURES} on.
+ * What a mirror must remember if a broker dies. Stored from {@link Feature#MIRROR_PROGRESS} on.
  *
  * @param attempt the promotion or failover that has neither completed nor been undone
  * @param groupsAtRisk the groups that could skip records after a failover, each with the topics that it reads

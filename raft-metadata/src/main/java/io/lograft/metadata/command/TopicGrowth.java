@@ -45,7 +45,7 @@ public record TopicGrowth(
         return partition >= 0 && partition < offsetGaps.size() ? offsetGaps.get(partition) : OffsetGaps.NONE;
     }
 
-    /** Needs {@link MetadataVersion#BROKER_HEALTH}. A partition skips its gap when its next leader epoch begins. */
+    /** Needs {@link Feature#OFFSET_JUMPS}. A partition skips its gap when its next leader epoch begins. */
     public TopicGrowth withGaps(int partitionCount, IntFunction<OffsetGaps> ofPartition) {
         return new TopicGrowth(
                 wantedReplicaCount,
@@ -59,7 +59,7 @@ public record TopicGrowth(
         return partition < renamedEpochs.size() ? renamedEpochs.get(partition) : 0;
     }
 
-    /** Needs {@link MetadataVersion#BROKER_HEALTH}. */
+    /** Needs {@link Feature#RENAMED_EPOCHS}. */
     public TopicGrowth renamedIn(List<Integer> epochs) {
         return new TopicGrowth(wantedReplicaCount, partitionsAddedMs, offsetGaps, epochs);
     }

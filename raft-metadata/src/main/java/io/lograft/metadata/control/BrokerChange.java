@@ -3,13 +3,13 @@ package io.lograft.metadata.control;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand.AnnounceKafkaAddresses;
 import io.lograft.metadata.command.MetadataCommand.DrainBroker;
 import io.lograft.metadata.command.MetadataCommand.FenceBrokers;
 import io.lograft.metadata.command.MetadataCommand.UnfenceBroker;
 import io.lograft.metadata.command.MetadataRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -93,11 +93,11 @@ final class BrokerChange {
 
     /** Records where Kafka clients reach the broker. */
     static Decision announce(ClusterImage image, AnnounceKafkaAddresses command) {
-        if (image.metadataVersion() < MetadataVersion.KAFKA_ADDRESSES) {
+        if (!image.supports(Feature.KAFKA_ADDRESSES)) {
             return Decision.refused(
                     ErrorCode.UNSUPPORTED_VERSION,
                     "the cluster's metadata version is " + image.metadataVersion()
-                            + ", but addresses for Kafka clients need version " + MetadataVersion.KAFKA_ADDRESSES
+                            + ", but addresses for Kafka clients need version " + Feature.KAFKA_ADDRESSES.version()
                             + " or later");
         }
         Optional<Decision> refusal = checkRegistration(image, command.broker());

@@ -1,10 +1,10 @@
 package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand.ForgetBroker;
 import io.lograft.metadata.command.MetadataRecord.RemoveBrokerRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoveSettingsRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -25,11 +25,11 @@ final class BrokerRemoval {
     private BrokerRemoval() {}
 
     static Decision decide(ClusterImage image, ForgetBroker command) {
-        if (image.metadataVersion() < MetadataVersion.FORGETS_BROKERS) {
+        if (!image.supports(Feature.FORGET_BROKER)) {
             return Decision.refused(
                     ErrorCode.UNSUPPORTED_VERSION,
                     "the cluster's metadata version is " + image.metadataVersion()
-                            + ", but forgetting a broker needs version " + MetadataVersion.FORGETS_BROKERS
+                            + ", but forgetting a broker needs version " + Feature.FORGET_BROKER.version()
                             + " or later");
         }
         Optional<Decision> refusal = BrokerChange.checkRegistration(image, command.broker());

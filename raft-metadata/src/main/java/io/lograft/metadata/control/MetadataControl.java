@@ -1,11 +1,11 @@
 package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.ClusterRecord;
 import io.lograft.metadata.command.MetadataRecord.ProducerIdsRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
 import java.util.List;
@@ -79,7 +79,7 @@ public final class MetadataControl {
 
     /** Pins new partitions whose replicas a client has chosen. */
     private static Decision pinned(ClusterImage image, Decision placed) {
-        if (image.metadataVersion() < MetadataVersion.STORED_PROCEDURES) {
+        if (!image.supports(Feature.HEALING)) {
             return placed;
         }
         return new Decision(

@@ -1,9 +1,9 @@
 package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.MoveReason;
 import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.metadata.command.TopicGrowth;
@@ -35,7 +35,7 @@ public final class MissingReplicas {
         int usual = Math.min(
                 command.defaults().replicationFactor(), image.replicaBrokers().size());
         boolean isShort = command.replicationFactor() == 0 && replicaCount < usual;
-        return isShort && image.metadataVersion() >= MetadataVersion.TOPIC_GROWTH
+        return isShort && image.supports(Feature.TOPIC_GROWTH)
                 ? TopicGrowth.NONE.withWantedReplicas(usual)
                 : TopicGrowth.NONE;
     }

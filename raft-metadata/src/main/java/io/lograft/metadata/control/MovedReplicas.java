@@ -1,10 +1,10 @@
 package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.RestoreStep;
@@ -27,7 +27,7 @@ public final class MovedReplicas {
 
     /** Once a partition has had a leader again, a log from before the restore may differ from its records. */
     public static boolean areAdopted(ClusterImage image, PartitionImage partition) {
-        return image.metadataVersion() >= MetadataVersion.BROKER_HEALTH && Restoration.awaitsResume(image, partition);
+        return image.supports(Feature.REPLICA_ADOPTION) && Restoration.awaitsResume(image, partition);
     }
 
     static Decision adopt(ClusterImage image, RestoreStep.AdoptReplicas step) {

@@ -1,7 +1,7 @@
 package io.lograft.metadata.control;
 
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.TopicGrowth;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -16,17 +16,13 @@ import java.util.function.ToLongFunction;
 public final class OffsetJumps {
     private OffsetJumps() {}
 
-    public static boolean arePossibleIn(ClusterImage image) {
-        return image.metadataVersion() >= MetadataVersion.BROKER_HEALTH;
-    }
-
     /** A topic that comes back with the uploads that these metadata point to. See {@link OffsetGaps#after}. */
     public static MetadataRecord.DeletedTopicRecord afterUploads(
             ClusterImage image,
             MetadataRecord.DeletedTopicRecord shape,
             ToLongFunction<PartitionId> reachedOffsets,
             int jumpCount) {
-        if (!arePossibleIn(image)) {
+        if (!image.supports(Feature.OFFSET_JUMPS)) {
             return shape;
         }
         MetadataRecord.TopicRecord topic = shape.topic();
@@ -44,7 +40,7 @@ public final class OffsetJumps {
      */
     static List<MetadataRecord> afterEnds(
             ClusterImage image, TopicImage topic, List<Long> endOffsets, List<Long> reachedOffsets) {
-        if (!arePossibleIn(image)) {
+        if (!image.supports(Feature.OFFSET_JUMPS)) {
             return List.of();
         }
         TopicGrowth growth = topic.growth()

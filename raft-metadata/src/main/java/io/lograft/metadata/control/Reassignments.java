@@ -2,10 +2,10 @@ package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommand.ReassignPartitions;
 import io.lograft.metadata.command.MetadataRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.MoveReason;
 import io.lograft.metadata.command.PlannedMove;
 import io.lograft.metadata.command.Reassignment;
@@ -174,7 +174,7 @@ final class Reassignments {
     }
 
     private boolean storesReasons() {
-        return image.metadataVersion() >= MetadataVersion.STORED_PROCEDURES;
+        return image.supports(Feature.HEALING);
     }
 
     private Optional<CommandReply> checkReplicas(String name, PartitionImage partition, List<BrokerId> replicas) {

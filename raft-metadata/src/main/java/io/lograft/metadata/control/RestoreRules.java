@@ -2,13 +2,13 @@ package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.command.MetadataRecord.PartitionRecord;
 import io.lograft.metadata.command.MetadataRecord.TopicRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.command.TopicDefaults;
@@ -70,7 +70,7 @@ public final class RestoreRules {
                             + " lograft topic restore " + name + " --as NEW");
         }
         Optional<TopicImage> sealed = image.hostedTopic(step.id());
-        boolean isRenamed = !wanted.equals(name) && image.metadataVersion() >= MetadataVersion.BROKER_HEALTH;
+        boolean isRenamed = !wanted.equals(name) && image.supports(Feature.RENAMED_EPOCHS);
         if (sealed.isPresent()) {
             TopicImage topic = isRenamed ? renamed(sealed.get()) : sealed.get();
             return TopicChange.checkNewName(image, wanted).orElseGet(() -> TopicSeal.unseal(topic, wanted));
@@ -79,7 +79,7 @@ public final class RestoreRules {
                 deleted.hasAllTails() ? deleted : OffsetJumps.afterUploads(image, deleted, id -> 0, 1);
         Decision created =
                 create(image, isRenamed ? renamed(shape) : shape, wanted, step.placementSeed(), step.timeMs());
-        return image.metadataVersion() < MetadataVersion.STORED_PROCEDURES
+        return !image.supports(Feature.RESTORE_EPOCHS)
                 ? created
                 : new Decision(
                         created.records().stream()
@@ -146,8 +146,7 @@ public final class RestoreRules {
                     switch (record) {
                         case PartitionRecord partition -> continued(partition, former.nextEpoch());
                         case TopicRecord fresh
-                        when image.metadataVersion() >= MetadataVersion.STORED_PROCEDURES ->
-                            continued(fresh, former, restoredMs);
+                        when image.supports(Feature.RESTORE_EPOCHS) -> continued(fresh, former, restoredMs);
                         default -> record;
                     });
         }

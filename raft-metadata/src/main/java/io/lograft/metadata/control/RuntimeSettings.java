@@ -1,9 +1,9 @@
 package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand.AlterSettings;
 import io.lograft.metadata.command.MetadataRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
@@ -96,7 +96,7 @@ public final class RuntimeSettings {
                 ? new MetadataRecord.RemoveSettingsRecord(command.owner())
                 : new MetadataRecord.SettingsRecord(command.owner(), altered);
         List<MetadataRecord> records = new ArrayList<>(List.of(record));
-        if (image.metadataVersion() >= MetadataVersion.BROKER_HEALTH
+        if (image.supports(Feature.REASSIGNMENT_RETHROTTLE)
                 && RATES.stream().anyMatch(rate -> !Objects.equals(present.get(rate), altered.get(rate)))) {
             records.addAll(Reassignments.rethrottle(
                     image,
@@ -129,12 +129,10 @@ public final class RuntimeSettings {
         if (setting == null) {
             return Optional.of(CommandReply.refused(ErrorCode.INVALID_CONFIG, unknown(kind, key)));
         }
-        if ((HealthSettingTable.has(key) || PolicySettingTable.has(key) || QueueSettingTable.needsBrokerHealth(key))
-                && version < MetadataVersion.BROKER_HEALTH) {
-            return Optional.of(TopicRules.tooNew("this change of " + key, MetadataVersion.BROKER_HEALTH, version));
-        }
-        if (BalanceSettingTable.has(key) && version < MetadataVersion.STORED_PROCEDURES) {
-            return Optional.of(TopicRules.tooNew("this change of " + key, MetadataVersion.STORED_PROCEDURES, version));
+        Optional<Feature> missing = featureOf(key).filter(feature -> !feature.isSupportedAt(version));
+        if (missing.isPresent()) {
+            return Optional.of(
+                    TopicRules.tooNew("this change of " + key, missing.get().version(), version));
         }
         boolean isNew = switch (kind) {
             case GROUP -> setting.isNewInMetadata();
@@ -146,6 +144,23 @@ public final class RuntimeSettings {
         };
         return TopicRules.checkValue(key, setting, value, version)
                 .or(() -> TopicRules.checkVersion("this change of " + key, isNew, version));
+    }
+
+    /** Returns the feature that a setting belongs to, if it is newer than {@link Feature#EXTENDED_SETTINGS}. */
+    private static Optional<Feature> featureOf(String key) {
+        if (HealthSettingTable.has(key)) {
+            return Optional.of(Feature.BROKER_HEALTH);
+        }
+        if (PolicySettingTable.has(key)) {
+            return Optional.of(Feature.TOPIC_POLICIES);
+        }
+        if (key.equals(QueueSettingTable.SHARE_DEAD_LETTER_EXPIRED.key())) {
+            return Optional.of(Feature.DEAD_LETTERS_ON_EXPIRY);
+        }
+        if (key.equals(QueueSettingTable.SHARE_DEAD_LETTER_CHOOSER.key())) {
+            return Optional.of(Feature.DEAD_LETTER_PRINCIPAL);
+        }
+        return BalanceSettingTable.has(key) ? Optional.of(Feature.HEALING) : Optional.empty();
     }
 
     private static SortedMap<String, Setting<?>> changeable(SettingsOwner.Kind kind) {

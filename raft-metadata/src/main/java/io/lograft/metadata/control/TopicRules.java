@@ -1,7 +1,7 @@
 package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.CommandReply;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingSection;
 import io.lograft.metadata.setting.SettingTable;
@@ -76,15 +76,15 @@ public final class TopicRules {
 
     /** Refuses what earlier builds refuse, as long as the cluster may have one. Old log entries then replay alike. */
     static Optional<CommandReply> checkVersion(String what, boolean needsKafkaParity, int metadataVersion) {
-        return needsKafkaParity && metadataVersion < MetadataVersion.KAFKA_PARITY
-                ? Optional.of(tooNew(what, MetadataVersion.KAFKA_PARITY, metadataVersion))
+        return needsKafkaParity && !Feature.EXTENDED_SETTINGS.isSupportedAt(metadataVersion)
+                ? Optional.of(tooNew(what, Feature.EXTENDED_SETTINGS.version(), metadataVersion))
                 : Optional.empty();
     }
 
     private static Optional<CommandReply> checkKey(Setting<?> setting, int metadataVersion) {
         String name = "topic setting " + setting.topicKey();
-        return (setting.section() == SettingSection.SCHEMAS && metadataVersion < MetadataVersion.STORED_PROCEDURES)
-                ? Optional.of(tooNew(name, MetadataVersion.STORED_PROCEDURES, metadataVersion))
+        return (setting.section() == SettingSection.SCHEMAS && !Feature.SCHEMAS.isSupportedAt(metadataVersion))
+                ? Optional.of(tooNew(name, Feature.SCHEMAS.version(), metadataVersion))
                 : checkVersion(name, setting.isNewInMetadata(), metadataVersion);
     }
 
@@ -105,7 +105,7 @@ public final class TopicRules {
      * so that tools read it back as the topic's own even if it equals the broker's.
      */
     static void dropMinimumBeforeKafkaParity(SortedMap<String, String> configs, int metadataVersion) {
-        if (metadataVersion < MetadataVersion.KAFKA_PARITY) {
+        if (!Feature.EXTENDED_SETTINGS.isSupportedAt(metadataVersion)) {
             configs.remove(TopicSettingTable.MIN_INSYNC_REPLICAS.topicKey());
         }
     }

@@ -1,12 +1,12 @@
 package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand.ConfirmTail;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.MetadataRecord.PartitionRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoveTopicRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
@@ -28,7 +28,7 @@ final class TopicSeal {
 
     /** The records that take a topic away from its clients. */
     static List<MetadataRecord> sealOrRemove(ClusterImage image, TopicImage topic) {
-        boolean isKept = image.metadataVersion() >= MetadataVersion.BROKER_HEALTH
+        boolean isKept = image.supports(Feature.SEALED_TOPICS)
                 && RemoteSettingTable.REMOTE_STORAGE.ofTopic(topic.configs()).orElse(false);
         return isKept ? renamed(topic, SealedNames.of(topic.name(), topic.id())) : List.of(removal(topic));
     }

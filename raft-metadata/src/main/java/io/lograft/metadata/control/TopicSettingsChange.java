@@ -1,9 +1,9 @@
 package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand.AlterTopic;
 import io.lograft.metadata.command.MetadataRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
@@ -98,7 +98,8 @@ final class TopicSettingsChange {
         Set<String> removed = new TreeSet<>(command.remove());
         // A minimum that is set and removed at once goes back to the broker's value, which only the sender knows.
         String minimum = TopicSettingTable.MIN_INSYNC_REPLICAS.topicKey();
-        if (metadataVersion >= MetadataVersion.KAFKA_PARITY && command.set().containsKey(minimum)) {
+        if (Feature.EXTENDED_SETTINGS.isSupportedAt(metadataVersion)
+                && command.set().containsKey(minimum)) {
             removed.remove(minimum);
         }
         for (String own : List.of(minimum, TopicSettingTable.FLUSH_MODE.topicKey())) {

@@ -2,6 +2,7 @@ package io.lograft.metadata.image;
 
 import io.lograft.access.AccessEntry;
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.ClusterRecord;
 import io.lograft.metadata.command.MetadataRecord.ProducerIdsRecord;
@@ -174,6 +175,11 @@ public final class ClusterImage {
         return brokers().values().stream()
                 .filter(broker -> !isControllerOnly(broker.id()))
                 .toList();
+    }
+
+    /** Returns true if the cluster's metadata version allows the feature. */
+    public boolean supports(Feature feature) {
+        return feature.isSupportedAt(metadataVersion());
     }
 
     /** True for the broker that does the cluster's chores: of the healthiest live ones, that with the lowest id. */

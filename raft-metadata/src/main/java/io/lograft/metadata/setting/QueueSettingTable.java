@@ -132,11 +132,6 @@ public final class QueueSettingTable {
 
     private QueueSettingTable() {}
 
-    /** True for the settings that need metadata version 7. */
-    public static boolean needsBrokerHealth(String key) {
-        return key.equals(SHARE_DEAD_LETTER_EXPIRED.key()) || key.equals(SHARE_DEAD_LETTER_CHOOSER.key());
-    }
-
     private static <T> SettingDraft<T> ofQueues(String key, AllowedValues<T> values) {
         return ROWS.withoutBrokerKey(values).groupKey(key).newInMetadata();
     }

@@ -9,6 +9,7 @@ import io.lograft.access.Operation;
 import io.lograft.access.Quota;
 import io.lograft.access.Resource;
 import io.lograft.access.RoleMember;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -98,7 +99,7 @@ class AccessCheckTest {
 
     @Test
     void aSubnetWaitsUntilEveryBrokerMatchesIt() {
-        int before = MetadataVersion.SUBNET_ACLS - 1;
+        int before = Feature.SUBNET_ACLS.version() - 1;
         assertThat(AccessCheck.refusal(READ.from("10.0.0.1/32"), before).map(Failure::code))
                 .contains(ErrorCode.UNSUPPORTED_VERSION);
         assertThat(AccessCheck.refusal(READ.from("10.0.0.1"), before)).isEmpty();

@@ -19,6 +19,7 @@ import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.DirectoryAssignment;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.ElectionKind;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.HandOverRequest;
 import io.lograft.metadata.command.HealthVerdict;
@@ -27,7 +28,6 @@ import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.MirrorProgress;
@@ -182,7 +182,7 @@ final class CodecGoldenTest {
         MetadataRecord record = new MetadataRecord.TopicRecord(
                 TOPIC, "orders", 2, FlushMode.OS, new TreeMap<>(), false, TopicGrowth.NONE, 3, 7_000);
 
-        assertThat(command.neededVersion()).isEqualTo(MetadataVersion.STORED_PROCEDURES);
+        assertThat(command.neededVersion()).isEqualTo(Feature.HEALING.version());
         assertThat(CommandCodec.fromBytes(CommandCodec.toBytes(command))).isEqualTo(command);
         assertThat(RecordCodec.fromBytes(RecordCodec.toBytes(record))).isEqualTo(record);
     }

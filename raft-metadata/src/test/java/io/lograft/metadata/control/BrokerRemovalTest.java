@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.BrokerId;
@@ -28,7 +29,7 @@ final class BrokerRemovalTest {
 
     @Test
     void brokerThatIsGoneIsForgottenAndMayComeBackAsANewOne() {
-        raise(MetadataVersion.FORGETS_BROKERS);
+        raise(Feature.FORGET_BROKER.version());
         BrokerRef former = world.ref(3);
         world.submit(new MetadataCommand.FenceBrokers(List.of(former)));
         assertThat(forget(3).isOk()).isTrue();
@@ -42,7 +43,7 @@ final class BrokerRemovalTest {
 
     @Test
     void liveBrokerAndOneWithReplicasStay() {
-        raise(MetadataVersion.FORGETS_BROKERS);
+        raise(Feature.FORGET_BROKER.version());
         CommandReply live = forget(3);
         assertThat(live.error()).isEqualTo(ErrorCode.UNSAFE_CHANGE);
         assertThat(live.message()).isEqualTo("broker 3 is live: stop it first");
@@ -62,15 +63,15 @@ final class BrokerRemovalTest {
     void earlierVersionRefusesAndIsNeverGoneBackTo() {
         world.submit(new MetadataCommand.FenceBrokers(List.of(world.ref(3))));
         assertThat(forget(3).error()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
-        raise(MetadataVersion.FORGETS_BROKERS);
+        raise(Feature.FORGET_BROKER.version());
         raise(MetadataVersion.FIRST);
-        assertThat(world.image().metadataVersion()).isEqualTo(MetadataVersion.FORGETS_BROKERS);
+        assertThat(world.image().metadataVersion()).isEqualTo(Feature.FORGET_BROKER.version());
         assertThat(forget(3).isOk()).isTrue();
     }
 
     @Test
     void onlyALiveBrokerIsUndrained() {
-        raise(MetadataVersion.BROKER_HEALTH);
+        raise(Feature.LENT_VOTES.version());
         world.submit(new MetadataCommand.DrainBroker(world.ref(2)));
         world.submit(new MetadataCommand.DrainBroker(world.ref(3)));
         world.fence(3);

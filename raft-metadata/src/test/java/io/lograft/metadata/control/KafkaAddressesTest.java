@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import java.util.List;
@@ -28,7 +28,7 @@ final class KafkaAddressesTest {
 
     @Test
     void addressesAreKeptWhileTheProcessLives() {
-        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.KAFKA_ADDRESSES));
+        world.submit(new MetadataCommand.RaiseMetadataVersion(Feature.KAFKA_ADDRESSES.version()));
         BrokerRef broker = world.ref(2);
         assertThat(announce(broker).isOk()).isTrue();
         assertThat(known()).isEqualTo(ADDRESSES);

@@ -9,6 +9,7 @@ import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
@@ -75,7 +76,7 @@ class MirrorRulesTest {
     @Test
     void anOlderMetadataVersionNamesTheUpgrade() {
         image = ClusterImage.empty();
-        accept(new MetadataCommand.FormCluster("own-id", MetadataVersion.ACCESS));
+        accept(new MetadataCommand.FormCluster("own-id", Feature.ACCESS_CONTROL.version()));
 
         assertThat(MirrorRules.check(image, MIRROR).orElseThrow().message()).contains("lograft metadata upgrade");
     }

@@ -2,6 +2,7 @@ package io.lograft.metadata.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.PartitionTarget;
@@ -44,7 +45,7 @@ class MissingReplicasTest {
 
     @Test
     void votersOfEarlierBuildsWouldDecideOtherwise() {
-        madeWithoutBroker3(MetadataVersion.TOPIC_GROWTH - 1, 0);
+        madeWithoutBroker3(Feature.TOPIC_GROWTH.version() - 1, 0);
         assertThat(world.topic("orders").orElseThrow().growth()).isEqualTo(TopicGrowth.NONE);
     }
 }

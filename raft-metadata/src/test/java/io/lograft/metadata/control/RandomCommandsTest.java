@@ -15,6 +15,7 @@ import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.DirectoryAssignment;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.ElectionKind;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.HandOverRequest;
 import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.command.IsrProposal;
@@ -203,7 +204,7 @@ final class RandomCommandsTest {
             }
             return new MetadataCommand.FenceBrokers(brokers);
         } else if (kind < 45) {
-            if (kind == 44 && image.metadataVersion() >= MetadataVersion.BROKER_HEALTH) {
+            if (kind == 44 && image.supports(Feature.BROKER_HEALTH)) {
                 return new MetadataCommand.UndrainBroker(broker(random, image));
             }
             return new MetadataCommand.DrainBroker(broker(random, image), random.nextBoolean());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.ElectionKind;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.HandOverRequest;
 import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.MetadataCommand;
@@ -12,7 +13,6 @@ import io.lograft.metadata.command.MetadataCommand.DrainBroker;
 import io.lograft.metadata.command.MetadataCommand.ElectLeaders;
 import io.lograft.metadata.command.MetadataCommand.HandOverLeadership;
 import io.lograft.metadata.command.MetadataCommand.ReassignPartitions;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.SettingsOwner;
@@ -245,7 +245,7 @@ final class ReassignmentsTest {
 
     @Test
     void aRunningMoveFollowsKafkasThrottle() {
-        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.BROKER_HEALTH));
+        world.submit(new MetadataCommand.RaiseMetadataVersion(Feature.REASSIGNMENT_RETHROTTLE.version()));
         topicOfThree();
         reassign(4, 2, 3);
         String key = "leader.replication.throttled.rate";

@@ -2,8 +2,8 @@ package io.lograft.metadata.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.RestoreStep;
 import io.lograft.model.PartitionId;
 import java.util.Map;
@@ -18,7 +18,7 @@ final class RestoreRulesTest {
 
     @Test
     void noReplicaHasItsFormerDirectorySoABrokerThatMissedTheDeletionDropsItsLog() {
-        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.STORED_PROCEDURES));
+        world.submit(new MetadataCommand.RaiseMetadataVersion(Feature.RESTORE_EPOCHS.version()));
         PartitionId id = world.topic("orders", 1, 3, Map.of("remote.storage.enable", "true"));
         assertThat(world.partition(id).replicas())
                 .allMatch(replica -> replica.directory().isAssigned());
@@ -34,7 +34,7 @@ final class RestoreRulesTest {
 
     @Test
     void theTopicKeepsTheTimeOfItsRestoreWhenItsSettingsChange() {
-        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.STORED_PROCEDURES));
+        world.submit(new MetadataCommand.RaiseMetadataVersion(Feature.RESTORE_EPOCHS.version()));
         PartitionId id = world.topic("orders", 1, 3, Map.of("remote.storage.enable", "true"));
         world.submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
 

@@ -3,6 +3,7 @@ package io.lograft.metadata.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
@@ -62,7 +63,7 @@ final class RuntimeSettingsTest {
 
     @Test
     void aDefaultForOneBrokerOverridesThatForAll() {
-        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.KAFKA_PARITY));
+        world.submit(new MetadataCommand.RaiseMetadataVersion(Feature.EXTENDED_SETTINGS.version()));
         set(SettingsOwner.ALL_BROKERS, "log.retention.ms", "1000");
         assertThat(set(BROKER_2, "log.retention.ms", "2000").isOk()).isTrue();
         PartitionId orders = world.topic("orders", 1, 1, Map.of());
@@ -76,7 +77,7 @@ final class RuntimeSettingsTest {
     @Test
     void aControllerOnlyNodeGetsNoReplicas() {
         assertThat(set(BROKER_2, "process.roles", "controller").message()).contains("lograft metadata upgrade");
-        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.KAFKA_PARITY));
+        world.submit(new MetadataCommand.RaiseMetadataVersion(Feature.EXTENDED_SETTINGS.version()));
         assertThat(set(BROKER_2, "process.roles", "controller").isOk()).isTrue();
         PartitionId orders = world.topic("orders", 4, 0, Map.of());
         TopicImage topic = world.image().topic(orders.topic()).orElseThrow();

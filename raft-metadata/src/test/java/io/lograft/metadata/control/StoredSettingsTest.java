@@ -3,8 +3,8 @@ package io.lograft.metadata.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.BrokerId;
@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What voters accept at the released metadata versions. If the table changed that, old logs would replay differently. */
 final class StoredSettingsTest {
-    private static final int RELEASED = MetadataVersion.ACCESS;
+    private static final int RELEASED = Feature.ACCESS_CONTROL.version();
 
     @ParameterizedTest
     @CsvSource({
@@ -49,15 +49,15 @@ final class StoredSettingsTest {
     @CsvSource({"cleanup.policy, ''", "min.cleanable.dirty.ratio, 1.0E-4", "preallocate, true", "flush.ms, 5"})
     void newKeysAndValuesWaitForTheUpgrade(String key, String value) {
         assertThat(refusal(key, value, RELEASED)).contains(key, "lograft metadata upgrade");
-        assertThat(refusal(key, value, MetadataVersion.KAFKA_PARITY)).isEmpty();
+        assertThat(refusal(key, value, Feature.EXTENDED_SETTINGS.version())).isEmpty();
     }
 
     @ParameterizedTest
     @CsvSource({"value.schema.validation, id", "schema.validation.mode, count", "confluent.key.schema.validation, true"
     })
     void schemaValidationWaitsForVersion6(String key, String value) {
-        assertThat(refusal(key, value, MetadataVersion.KAFKA_PARITY)).contains(key, "needs metadata version 6");
-        assertThat(refusal(key, value, MetadataVersion.STORED_PROCEDURES)).isEmpty();
+        assertThat(refusal(key, value, Feature.EXTENDED_SETTINGS.version())).contains(key, "needs metadata version 6");
+        assertThat(refusal(key, value, Feature.SCHEMAS.version())).isEmpty();
     }
 
     @Test

@@ -2,8 +2,8 @@ package io.lograft.metadata.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.control.MetadataWorld;
@@ -143,7 +143,7 @@ class RackRuleTest {
 
     private static MetadataWorld world(SortedMap<Integer, String> racks) {
         MetadataWorld world = MetadataWorld.withBrokers(racks.size());
-        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.TOPIC_GROWTH));
+        world.submit(new MetadataCommand.RaiseMetadataVersion(Feature.TOPIC_GROWTH.version()));
         racks.forEach((id, rack) -> {
             if (!rack.isEmpty()) {
                 world.submit(new MetadataCommand.AlterSettings(

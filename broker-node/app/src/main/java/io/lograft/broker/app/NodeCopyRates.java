@@ -5,7 +5,7 @@ import io.lograft.broker.balance.BalanceSettings;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.replica.transport.CopyRates;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
 import java.util.function.Function;
 
@@ -47,7 +47,7 @@ final class NodeCopyRates {
 
     /** A cluster that is not upgraded yet copies as fast as it did, since its operator cannot change the rate. */
     private void limit(ClusterImage image) {
-        long rate = image.metadataVersion() < MetadataVersion.STORED_PROCEDURES
+        long rate = !image.supports(Feature.COPY_THROTTLE)
                 ? 0
                 : settings.apply(image).copyBytesPerSecond();
         rates.limit(rate);

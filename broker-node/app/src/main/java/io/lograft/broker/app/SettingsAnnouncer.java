@@ -3,8 +3,8 @@ package io.lograft.broker.app;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
@@ -88,11 +88,11 @@ final class SettingsAnnouncer {
         SortedSet<String> removed = new TreeSet<>();
         for (Setting<?> setting : ANNOUNCED) {
             String value = wanted.get(setting.key());
-            int version = setting.isNewInMetadata() ? MetadataVersion.KAFKA_PARITY : MetadataVersion.OPERATIONS;
+            Feature feature = setting.isNewInMetadata() ? Feature.EXTENDED_SETTINGS : Feature.RACKS_AND_LOGGING;
             if (value.equals(stored.getOrDefault(setting.key(), ""))) {
                 continue;
             }
-            if (image.metadataVersion() < version) {
+            if (!image.supports(feature)) {
                 // A new cluster has no topics yet, and raises its version by itself.
                 if (image.topicCount() > 0 && warned.add(setting.key())) {
                     LOG.warn(

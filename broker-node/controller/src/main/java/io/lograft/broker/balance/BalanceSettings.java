@@ -1,6 +1,6 @@
 package io.lograft.broker.balance;
 
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MoveReason;
 import io.lograft.metadata.control.RuntimeSettings;
 import io.lograft.metadata.image.BrokerImage;
@@ -53,7 +53,7 @@ public record BalanceSettings(Mode mode, long deadAfterMs, int diskPercent, long
                 .map(word -> Mode.valueOf(word.toUpperCase(Locale.ROOT)))
                 .orElse(image.healsByDefault() ? Mode.HEAL : Mode.ADVISE);
         return new BalanceSettings(
-                mode.heals() && image.metadataVersion() < MetadataVersion.STORED_PROCEDURES ? Mode.ADVISE : mode,
+                mode.heals() && !image.supports(Feature.HEALING) ? Mode.ADVISE : mode,
                 read(BalanceSettingTable.DEAD_AFTER, text).toMillis(),
                 read(BalanceSettingTable.DISK_PERCENT, text),
                 read(BalanceSettingTable.COPY_RATE, text));

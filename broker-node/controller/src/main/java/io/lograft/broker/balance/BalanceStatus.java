@@ -1,6 +1,6 @@
 package io.lograft.broker.balance;
 
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MoveReason;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.model.BrokerId;
@@ -88,7 +88,7 @@ public record BalanceStatus(
                 .forEach(partition -> moves.putIfAbsent(partition.id(), Move.of(partition, settings, true))));
         List<String> notes = new ArrayList<>(layout.notes());
         fullDisksNote(layout).ifPresent(notes::add);
-        if (layout.situation().image().metadataVersion() < MetadataVersion.STORED_PROCEDURES) {
+        if (!layout.situation().image().supports(Feature.HEALING)) {
             notes.add("the cluster can heal once you have run lograft metadata upgrade");
         }
         voterTrouble.ifPresent(failure -> notes.add("a vote cannot be handed over yet: " + failure));

@@ -1,7 +1,7 @@
 package io.lograft.broker.balance;
 
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.PlannedMove;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
@@ -57,7 +57,7 @@ public final class Balancer {
                 ? Optional.of(BalancePlanner.round(situation.withMode(BalanceSettings.Mode.HEAL), Layout.Pace.LIMITED))
                 : Optional.empty();
         List<BalanceEffect> effects = new ArrayList<>();
-        if (image.metadataVersion() >= MetadataVersion.STORED_PROCEDURES) {
+        if (image.supports(Feature.HEALING)) {
             layout.brokers().forEach(broker -> observe(layout, broker.image()).ifPresent(effects::add));
             commands(layout.moves()).forEach(command -> effects.add(new BalanceEffect.Submit(command)));
             effects.addAll(layout.diskMoves());

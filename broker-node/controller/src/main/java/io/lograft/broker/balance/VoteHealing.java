@@ -1,7 +1,7 @@
 package io.lograft.broker.balance;
 
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Retirement;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
@@ -45,8 +45,7 @@ final class VoteHealing {
     }
 
     private static boolean isOn(Situation situation) {
-        return situation.settings().mode().heals()
-                && situation.image().metadataVersion() >= MetadataVersion.BROKER_HEALTH;
+        return situation.settings().mode().heals() && situation.image().supports(Feature.LENT_VOTES);
     }
 
     List<BalanceEffect> next(Situation situation, List<BrokerId> voters) {

@@ -9,8 +9,8 @@ import io.lograft.metadata.codec.CommandCodec;
 import io.lograft.metadata.codec.ReplyCodec;
 import io.lograft.metadata.codec.UnknownMetadataException;
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -188,9 +188,8 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
 
     /** Some commands need what the controller alone knows: the builds of all brokers, or whether voters take a time. */
     private CompletableFuture<CommandReply> carryOut(MetadataCommand command, Quorum quorum) {
-        long timeMs = quorum.image().metadataVersion() >= MetadataVersion.TOPIC_GROWTH
-                ? loop.clock().wallMs()
-                : 0;
+        long timeMs =
+                quorum.image().supports(Feature.TOPIC_GROWTH) ? loop.clock().wallMs() : 0;
         return switch (command) {
             case MetadataCommand.RaiseMetadataVersion raise ->
                 CompletableFuture.completedFuture(raise.version()).thenComposeAsync(runtime::upgrade, loop);

@@ -7,8 +7,8 @@ import io.lograft.broker.health.Vitals;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.proto.v1.BrokerVitals;
@@ -48,7 +48,7 @@ final class HealthRuntime {
     void start(Supplier<BrokerVitals> ownVitals, Function<ClusterImage, HealthSettings> settings) {
         loop.scheduleEvery(HealthJudge.ROUND_MS, () -> {
             ClusterImage image = controller.image();
-            if (controller.isController() && image.metadataVersion() >= MetadataVersion.BROKER_HEALTH) {
+            if (controller.isController() && image.supports(Feature.BROKER_HEALTH)) {
                 image.broker(self).ifPresent(own -> report(own.ref(), ownVitals.get()));
                 carryOut(judge.judge(
                         image,

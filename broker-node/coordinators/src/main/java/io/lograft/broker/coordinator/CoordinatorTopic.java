@@ -2,8 +2,8 @@ package io.lograft.broker.coordinator;
 
 import io.lograft.broker.transport.Destination;
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -134,9 +134,8 @@ public final class CoordinatorTopic {
         int wanted = Math.clamp(now.replicaBrokers().size(), 1, settings.replicationFactor());
         int live = TopicPlacement.candidates(now).size();
         // A topic with the default number of replicas grows to that number.
-        boolean grows = live < wanted
-                && live >= Math.max(2, usual.minInsyncReplicas())
-                && now.metadataVersion() >= MetadataVersion.TOPIC_GROWTH;
+        boolean grows =
+                live < wanted && live >= Math.max(2, usual.minInsyncReplicas()) && now.supports(Feature.TOPIC_GROWTH);
         MetadataCommand.CreateTopic command = new MetadataCommand.CreateTopic(
                 new TopicId(random.nextLong(), random.nextLong()),
                 topic.topicName(),

@@ -4,6 +4,7 @@ import io.lograft.broker.group.GroupRecord.Offset;
 import io.lograft.broker.group.GroupRequest.CommitInTransaction;
 import io.lograft.broker.group.GroupRequest.CommitOffsets;
 import io.lograft.broker.group.GroupRequest.CommitRules;
+import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.nio.charset.StandardCharsets;
@@ -136,7 +137,7 @@ final class CommitHandler {
      */
     private static Optional<CommittedOffset> stored(
             GroupRequest.OffsetCommit offset, CommitRules rules, GroupContext context) {
-        boolean isUpgraded = context.topics().hasKafkaParity();
+        boolean isUpgraded = context.topics().supports(Feature.EXTENDED_OFFSET_COMMITS);
         if (offset.offset() < 0 && !isUpgraded) {
             return Optional.empty();
         }

@@ -3,6 +3,7 @@ package io.lograft.broker.group;
 import io.lograft.broker.group.GroupReply.Refused;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.broker.group.GroupRequest.Join;
+import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +40,7 @@ final class GroupMigration {
         if (!(request instanceof Join join) || !join.identity().memberId().isEmpty()) {
             return Optional.empty();
         }
-        if (!context.topics().hasKafkaParity()) {
+        if (!context.topics().supports(Feature.GROUP_MIGRATION)) {
             return inconsistent(request, group, NEEDS_UPGRADE);
         }
         return context.settings().migration() == MigrationPolicy.DISABLED
@@ -53,7 +54,7 @@ final class GroupMigration {
         if (request.memberEpoch() != ConsumerHeartbeat.JOINING) {
             return Optional.of(formerMember(group.describe(), request.identity()));
         }
-        if (!context.topics().hasKafkaParity()) {
+        if (!context.topics().supports(Feature.GROUP_MIGRATION)) {
             return inconsistent(request, group, NEEDS_UPGRADE);
         }
         if (!context.settings().migration().allowsUpgrade()) {

@@ -10,6 +10,7 @@ import io.lograft.broker.group.GroupRequest.Delete;
 import io.lograft.broker.group.GroupRequest.DeleteOffsets;
 import io.lograft.broker.group.GroupRequest.Describe;
 import io.lograft.broker.group.GroupRequest.FetchOffsets;
+import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
 import java.util.Collection;
@@ -221,7 +222,7 @@ public final class GroupShard {
         String groupId = request.groupId();
         if (isShareGroup(groupId)) {
             groups.get(groupId).handle(requestId, request, turn);
-        } else if (!topics.hasKafkaParity()) {
+        } else if (!topics.supports(Feature.QUEUES)) {
             turn.refuse(requestId, ErrorCode.INVALID_REQUEST, InternalTopic.QUEUES.refusalBeforeUpgrade());
         } else if (views.exists(groupId)) {
             turn.reply(requestId, GroupReply.Refused.noShareGroup(groupId));
@@ -240,7 +241,7 @@ public final class GroupShard {
      * broker's metadata is behind, and the sender may try again.
      */
     private GroupReply ifUpgraded(Supplier<GroupReply> decision) {
-        return topics.hasKafkaParity()
+        return topics.supports(Feature.TRANSACTIONS)
                 ? decision.get()
                 : new GroupReply.Refused(
                         ErrorCode.COORDINATOR_NOT_AVAILABLE, InternalTopic.TRANSACTIONS.refusalBeforeUpgrade());

@@ -1,5 +1,6 @@
 package io.lograft.broker.group;
 
+import io.lograft.metadata.command.Feature;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.Collections;
@@ -32,7 +33,7 @@ final class OutputTopics {
     /** The record for a commit that wrote to a new topic. It drops the topics that are gone for good. */
     List<GroupRecord> addition(GroupRequest.EndTransaction marker, TopicCatalog topics) {
         if (!marker.isCommit()
-                || !topics.storesProcedures()
+                || !topics.supports(Feature.OUTPUT_TOPICS)
                 || of(marker.groupId()).containsAll(marker.outputs())) {
             return List.of();
         }

@@ -1,5 +1,6 @@
 package io.lograft.broker.group;
 
+import io.lograft.metadata.command.Feature;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.List;
@@ -16,8 +17,8 @@ public interface TopicCatalog {
         return true;
     }
 
-    /** True from metadata version 5 on, when every broker understands the records that came with it. */
-    default boolean hasKafkaParity() {
+    /** Returns true if the cluster's metadata version allows the feature. */
+    default boolean supports(Feature feature) {
         return true;
     }
 
@@ -40,11 +41,6 @@ public interface TopicCatalog {
     /** True for the partition of a deleted topic whose restore may lack its last records. */
     default boolean isCutByRestore(PartitionId partition) {
         return restorableEnd(partition).orElse(Long.MAX_VALUE) < Long.MAX_VALUE;
-    }
-
-    /** True from metadata version 6 on, when the groups' log may hold what restores need. */
-    default boolean storesProcedures() {
-        return true;
     }
 
     /** The partition's leader epoch; -1 if it does not exist, or before metadata version 6. */

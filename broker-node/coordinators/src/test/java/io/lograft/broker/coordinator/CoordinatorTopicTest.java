@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.broker.transport.Destination;
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
@@ -81,7 +81,7 @@ final class CoordinatorTopicTest {
     }
 
     private void upgrade() {
-        assertThat(submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.KAFKA_PARITY))
+        assertThat(submit(new MetadataCommand.RaiseMetadataVersion(Feature.TRANSACTIONS.version()))
                         .isOk())
                 .isTrue();
     }

@@ -16,6 +16,7 @@ import io.lograft.broker.group.GroupRequest.MemberRef;
 import io.lograft.broker.group.GroupRequest.OffsetCommit;
 import io.lograft.broker.group.GroupRequest.Protocol;
 import io.lograft.broker.group.classic.ClassicGroup;
+import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -34,7 +35,12 @@ class GroupShardTest {
             new GroupSettings(1_000, 60_000, 10_000, 30_000, 50, 4, 10, RETENTION_MS);
 
     /** Topics that exist. */
-    private record Catalog(Set<TopicId> topics, boolean hasKafkaParity) implements TopicCatalog {
+    private record Catalog(Set<TopicId> topics, boolean isUpgraded) implements TopicCatalog {
+        @Override
+        public boolean supports(Feature feature) {
+            return isUpgraded;
+        }
+
         Catalog(Set<TopicId> topics) {
             this(topics, true);
         }

@@ -11,6 +11,7 @@ import io.lograft.broker.group.GroupRequest.Protocol;
 import io.lograft.broker.group.GroupRequest.Sync;
 import io.lograft.broker.group.classic.ClassicGroup;
 import io.lograft.broker.group.consumer.ConsumerGroup;
+import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -59,7 +60,12 @@ final class MigrationPlayer implements GoldenScripts.Player {
 
     private record Asked(String name, String verb) {}
 
-    private record OneTopic(boolean hasKafkaParity) implements TopicCatalog {
+    private record OneTopic(boolean isUpgraded) implements TopicCatalog {
+        @Override
+        public boolean supports(Feature feature) {
+            return isUpgraded;
+        }
+
         @Override
         public List<String> names() {
             return List.of(TOPIC.name());

@@ -9,6 +9,7 @@ import io.lograft.broker.group.GroupRequest.MemberRef;
 import io.lograft.broker.group.classic.ClassicGroup;
 import io.lograft.broker.group.consumer.ConsumerGroup;
 import io.lograft.broker.group.runtime.GroupRecordCodec;
+import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -34,7 +35,12 @@ final class PendingOffsetsTest {
     private static final long RETENTION_MS = 3_600_000;
     private static final Timeouts TIMEOUTS = new Timeouts(30_000, 30_000);
 
-    private record Orders(boolean isPresent, boolean hasKafkaParity) implements TopicCatalog {
+    private record Orders(boolean isPresent, boolean isUpgraded) implements TopicCatalog {
+        @Override
+        public boolean supports(Feature feature) {
+            return isUpgraded;
+        }
+
         @Override
         public List<String> names() {
             return List.of("orders");

@@ -5,7 +5,7 @@ import io.lograft.access.Operation;
 import io.lograft.access.Quota;
 import io.lograft.access.Resource;
 import io.lograft.broker.usage.ClientMeter;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -140,7 +140,9 @@ public record Caller(
      * and while some broker might keep them under the name alone.
      */
     public Optional<String> producerUser() {
-        return identity.isAnonymous() || identity.isBroker() || metadataVersion() < MetadataVersion.KAFKA_PARITY
+        return identity.isAnonymous()
+                        || identity.isBroker()
+                        || !Feature.PRODUCER_NAMES_BY_USER.isSupportedAt(metadataVersion())
                 ? Optional.empty()
                 : Optional.of(identity.name());
     }
@@ -154,7 +156,7 @@ public record Caller(
      * read.
      */
     public String readerOf(String pattern) {
-        boolean isKept = isJudged() && !pattern.isEmpty() && metadataVersion() >= MetadataVersion.ACCESS;
+        boolean isKept = isJudged() && !pattern.isEmpty() && Feature.ACCESS_CONTROL.isSupportedAt(metadataVersion());
         return isKept ? identity.text() : "";
     }
 

@@ -4,7 +4,7 @@ import io.lograft.access.AccessRule;
 import io.lograft.access.Names;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.record.NamedProducerId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  *   <li>An ACL that spells a name out guards it against all users.
  *   <li>An ACL that denies a prefix or {@code *} guards those names against its own users.
  *   <li>An ACL that allows a prefix or {@code *} guards those names against all users. This waits for {@link
- *       MetadataVersion#KAFKA_PARITY}, since running producers may lack an ACL that they did not need before.
+ *       Feature#PRODUCER_NAMES_BY_USER}, since running producers may lack an ACL that they did not need before.
  * </ul>
  *
  * Immutable and pure.
@@ -56,7 +56,9 @@ public final class ProducerNames {
         boolean isGuarded = spelledOut.containsKey(NamedProducerId.of(name))
                 || rights.rulesAbout(resource)
                         .filter(ProducerNames::isStoredAndAboutWriting)
-                        .anyMatch(rule -> rule.isDeny() ? isFor(rule, who) : hasParity(metadataVersion));
+                        .anyMatch(rule -> rule.isDeny()
+                                ? isFor(rule, who)
+                                : Feature.PRODUCER_NAMES_BY_USER.isSupportedAt(metadataVersion));
         return isGuarded ? Optional.of(resource) : Optional.empty();
     }
 
@@ -73,22 +75,19 @@ public final class ProducerNames {
         List<AccessRule> own =
                 patterns.stream().filter(rule -> isFor(rule, who)).toList();
         Optional<AccessRule> denial = own.stream()
-                .filter(rule -> rule.isDeny() && (!rule.isPrefix() || hasParity(metadataVersion)))
+                .filter(rule -> rule.isDeny()
+                        && (!rule.isPrefix() || Feature.PRODUCER_NAMES_BY_USER.isSupportedAt(metadataVersion)))
                 .findFirst();
         if (denial.isPresent()) {
             return Optional.of(Resource.transactionalId(
                     denial.get().resource().name() + (denial.get().isPrefix() ? Names.ANY : "")));
         }
-        boolean isEveryNameGuarded =
-                hasParity(metadataVersion) && patterns.stream().anyMatch(rule -> !rule.isDeny() && !rule.isPrefix());
+        boolean isEveryNameGuarded = Feature.PRODUCER_NAMES_BY_USER.isSupportedAt(metadataVersion)
+                && patterns.stream().anyMatch(rule -> !rule.isDeny() && !rule.isPrefix());
         return isEveryNameGuarded && own.isEmpty() ? Optional.of(ANY_NAME) : Optional.empty();
     }
 
     private boolean isFor(AccessRule rule, Identity who) {
         return rights.isFor(rule, who) && rights.isFrom(rule, who);
-    }
-
-    private static boolean hasParity(int metadataVersion) {
-        return metadataVersion >= MetadataVersion.KAFKA_PARITY;
     }
 }

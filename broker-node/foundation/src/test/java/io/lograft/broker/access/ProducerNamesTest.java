@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.access.AccessRule;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.record.BatchHeader;
@@ -22,7 +22,7 @@ class ProducerNamesTest {
 
     @BeforeEach
     void upgrade() {
-        access.raiseMetadataVersion(MetadataVersion.KAFKA_PARITY);
+        access.raiseMetadataVersion(Feature.PRODUCER_NAMES_BY_USER.version());
     }
 
     @Test
@@ -79,7 +79,7 @@ class ProducerNamesTest {
 
     @Test
     void beforeTheMetadataUpgradeOnlyDenialsStopARunningProducer() {
-        access.raiseMetadataVersion(MetadataVersion.ACCESS);
+        access.raiseMetadataVersion(Feature.ACCESS_CONTROL.version());
         access.put(write("alice", "*"), write("bob", "*").denying());
 
         assertThat(allowed("pay-1")).containsExactly("admin", "alice", "carol");

@@ -3,7 +3,7 @@ package io.lograft.broker.report;
 import io.lograft.client.Admin;
 import io.lograft.client.BalanceDescription;
 import io.lograft.client.ClusterDescription;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MoveReason;
 import io.lograft.model.Amount;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ public final class BalanceFindings {
      * does not answer, so that the other findings are still shown.
      */
     public static Optional<BalanceDescription> ask(Admin admin, ClusterDescription cluster, String topic) {
-        return cluster.metadataVersion() < MetadataVersion.STORED_PROCEDURES || cluster.controllerId() < 0
+        return !Feature.HEALING.isSupportedAt(cluster.metadataVersion()) || cluster.controllerId() < 0
                 ? Optional.empty()
                 : HealthReport.ifAnswered(() -> admin.balance().status(topic));
     }

@@ -1,7 +1,7 @@
 package io.lograft.broker.report;
 
 import io.lograft.client.ClusterDescription;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.model.Amount;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,7 @@ public final class BrokerFindings {
         List<String> steps = new ArrayList<>();
         steps.add("Start it again on " + broker.host() + ", or read its log if it is running. It catches up by itself."
                 + " Go on only if it is gone for good.");
-        if (cluster.metadataVersion() >= MetadataVersion.STORED_PROCEDURES
+        if (Feature.HEALING.isSupportedAt(cluster.metadataVersion())
                 && (broker.replicaCount() > 0 || broker.isVoter())) {
             steps.add("One command does all of the following, with another broker in its place: lograft broker replace "
                     + broker.id() + " --with ID");

@@ -1,6 +1,6 @@
 package io.lograft.broker.mirror;
 
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.MirrorProgress;
@@ -22,7 +22,7 @@ import java.util.SortedSet;
 record AttemptLog(String mirror, long id, int broker, boolean isStored) {
 
     static AttemptLog of(ClusterImage image, String mirror, long id, int broker) {
-        return new AttemptLog(mirror, id, broker, image.metadataVersion() >= MetadataVersion.STORED_PROCEDURES);
+        return new AttemptLog(mirror, id, broker, image.supports(Feature.MIRROR_PROGRESS));
     }
 
     /** True if another attempt has taken over from this one, which has stored a step. */

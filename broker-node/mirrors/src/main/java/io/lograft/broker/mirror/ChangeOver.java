@@ -1,12 +1,11 @@
 package io.lograft.broker.mirror;
 
 import io.lograft.broker.mirror.ChangeOverEvent.Access;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorProgress.Step;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.control.MirrorRules;
-import io.lograft.metadata.control.OffsetJumps;
 import io.lograft.metadata.control.TopicRules;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Amount;
@@ -386,7 +385,7 @@ public final class ChangeOver implements ChangeOverCore {
             notes.add(
                     jumps(image)
                             ? "new records get offsets far above the end offsets, so no offset of the source is used again"
-                            : "below metadata version " + MetadataVersion.BROKER_HEALTH
+                            : "below metadata version " + Feature.OFFSET_JUMPS.version()
                                     + ", the offsets and schema ids of the missing records are used again");
         }
         // A promotion is expected to leave its own topics read-only. The rest stays only if the mirror ends.
@@ -401,7 +400,7 @@ public final class ChangeOver implements ChangeOverCore {
     }
 
     private boolean jumps(ClusterImage image) {
-        return request.isFailover() && OffsetJumps.arePossibleIn(image);
+        return request.isFailover() && image.supports(Feature.OFFSET_JUMPS);
     }
 
     /** The source's schema ids have jumped with its offsets, and no schema from after that need have been copied. */

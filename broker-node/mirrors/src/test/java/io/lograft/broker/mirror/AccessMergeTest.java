@@ -9,6 +9,7 @@ import io.lograft.access.BlockedUser;
 import io.lograft.access.Operation;
 import io.lograft.access.Scram;
 import io.lograft.access.StoredPassword;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
@@ -96,7 +97,7 @@ final class AccessMergeTest {
                         model.progress().access(),
                         source,
                         model.image().access().values(),
-                        MetadataVersion.SUBNET_ACLS - 1)
+                        Feature.SUBNET_ACLS.version() - 1)
                 .forEach(change -> assertThat(model.change(change).message()).isEmpty());
 
         assertThat(model.image().access().values()).containsExactlyInAnyOrder(BOB.denying(), block);

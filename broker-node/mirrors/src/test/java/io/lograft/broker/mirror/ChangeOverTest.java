@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.mirror.ModelChangeOver.Run;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
 final class ChangeOverTest {
     private static final Predicate<ChangeOverEffect> WATCHING = ChangeOverEffect.ReadEnds.class::isInstance;
 
-    private final ModelChangeOver model = new ModelChangeOver(MetadataVersion.STORED_PROCEDURES);
+    private final ModelChangeOver model = new ModelChangeOver(Feature.MIRROR_PROGRESS.version());
 
     @Test
     void aPromotionThatIsKilledAfterAnyStepIsWholeOrUndone() {
@@ -114,7 +115,7 @@ final class ChangeOverTest {
     @Test
     void aLostAnswerAtAnyStepIsAskedForAgain() {
         for (int lost = 1; ; lost++) {
-            ModelChangeOver fresh = new ModelChangeOver(MetadataVersion.STORED_PROCEDURES);
+            ModelChangeOver fresh = new ModelChangeOver(Feature.MIRROR_PROGRESS.version());
             Run run = fresh.promote();
             for (int step = 1; step < lost && !run.isOver(); step++) {
                 run.on(run.act());
@@ -290,7 +291,7 @@ final class ChangeOverTest {
 
     @Test
     void belowVersionSixNothingNewIsStoredAndAFreezeIsMentioned() {
-        ModelChangeOver old = new ModelChangeOver(MetadataVersion.KAFKA_PARITY);
+        ModelChangeOver old = new ModelChangeOver(Feature.MIRRORS.version());
         old.isTransactionOpen = true;
         assertThat(old.promote().failure()).hasMessageContaining("a transaction is open");
         assertUndone(old, "after the failure");
@@ -314,7 +315,7 @@ final class ChangeOverTest {
     private static void killAfterEachStep(
             Function<ModelChangeOver, Run> start, BiConsumer<ModelChangeOver, String> check) {
         for (int last = 1; ; last++) {
-            ModelChangeOver fresh = new ModelChangeOver(MetadataVersion.STORED_PROCEDURES);
+            ModelChangeOver fresh = new ModelChangeOver(Feature.MIRROR_PROGRESS.version());
             Run run = start.apply(fresh);
             for (int step = 1; step < last && !run.isOver(); step++) {
                 run.on(run.act());

@@ -4,8 +4,8 @@ import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.broker.mirror.ChangeOverEvent.Access;
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.MirrorProgress;
@@ -56,7 +56,7 @@ final class ModelChangeOver {
                         "source:9092",
                         "",
                         "source",
-                        metadataVersion >= MetadataVersion.BROKER_HEALTH ? "http://registry" : ""),
+                        Feature.OFFSET_JUMPS.isSupportedAt(metadataVersion) ? "http://registry" : ""),
                 Mirror.Selection.ALL,
                 0,
                 false,

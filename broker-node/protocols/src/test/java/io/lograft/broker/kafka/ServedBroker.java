@@ -44,8 +44,8 @@ import io.lograft.broker.transport.PeerCalls;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
@@ -211,7 +211,7 @@ public final class ServedBroker implements AutoCloseable {
     /** Raises the metadata version, and makes this broker the only live one, so that markers are sent to it. */
     public void allowTransactions() {
         ClusterImage before = metadata.image();
-        metadata.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.KAFKA_PARITY));
+        metadata.submit(new MetadataCommand.RaiseMetadataVersion(Feature.TRANSACTIONS.version()));
         metadata.topic(FuzzedBroker.TRANSACTIONS.topic(), InternalTopic.TRANSACTIONS.topicName(), 1);
         metadata.submit(new MetadataCommand.FenceBrokers(
                 List.of(before.brokers().get(FuzzedBroker.OTHER).ref())));

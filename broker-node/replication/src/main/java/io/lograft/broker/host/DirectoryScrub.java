@@ -10,7 +10,7 @@ import io.lograft.broker.log.VerifiedRun;
 import io.lograft.broker.log.io.CheckpointFile;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
@@ -177,7 +177,7 @@ public final class DirectoryScrub {
     /** Brokers of older versions cannot help with a repair. Any thread. */
     boolean isAllowed() {
         ClusterImage image = broker.controller().image();
-        return image.metadataVersion() >= MetadataVersion.BROKER_HEALTH
+        return image.supports(Feature.SCRUB)
                 && image.broker(broker.controller().registration().id())
                         .filter(BrokerImage::isLive)
                         .isPresent();

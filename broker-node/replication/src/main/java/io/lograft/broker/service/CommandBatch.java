@@ -2,8 +2,8 @@ package io.lograft.broker.service;
 
 import io.lograft.metadata.codec.CommandCodec;
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.control.MetadataControl;
 import io.lograft.metadata.control.TopicRules;
 import io.lograft.metadata.image.ClusterImage;
@@ -124,7 +124,7 @@ public final class CommandBatch implements CommandSubmitter {
 
     /** One turn after the other, so that a large request leaves room at the controller for other calls. */
     private void sendInTurns(List<Change> all) {
-        boolean areJoined = image.metadataVersion() >= MetadataVersion.KAFKA_PARITY;
+        boolean areJoined = image.supports(Feature.BATCHED_TOPIC_CHANGES);
         CompletableFuture<Void> before = CompletableFuture.completedFuture(null);
         for (List<Change> turn : turns(all, areJoined ? CHANGES_MAX : SINGLES_MAX)) {
             before = before.thenCompose(done -> areJoined && turn.size() > 1 ? sendJoined(turn) : sendEach(turn));

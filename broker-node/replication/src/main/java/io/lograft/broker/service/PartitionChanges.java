@@ -3,8 +3,8 @@ package io.lograft.broker.service;
 import io.lograft.broker.service.policy.PolicyGuard;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.ElectionKind;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.metadata.control.TopicRules;
 import io.lograft.metadata.image.BrokerImage;
@@ -173,7 +173,7 @@ public final class PartitionChanges {
         CommandReply refusal;
         if (broker.isEmpty()) {
             refusal = CommandReply.refused(ErrorCode.UNKNOWN_BROKER, "no broker has registered as " + id);
-        } else if (state.image().metadataVersion() < MetadataVersion.FORGETS_BROKERS) {
+        } else if (!state.image().supports(Feature.FORGET_BROKER)) {
             // Voters of an earlier build would stop at the command.
             refusal = CommandReply.refused(
                     ErrorCode.UNSUPPORTED_VERSION,

@@ -1,6 +1,6 @@
 package io.lograft.broker.service;
 
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.setting.CompatibilitySettingTable;
@@ -43,7 +43,7 @@ public record SettingChange(SortedMap<String, String> set, SortedSet<String> rem
                 change.set.putIfAbsent(TopicSettingTable.FLUSH_MODE.topicKey(), "commit");
             }
         }
-        if (metadataVersion < MetadataVersion.KAFKA_PARITY) {
+        if (!Feature.EXTENDED_SETTINGS.isSupportedAt(metadataVersion)) {
             SettingTable.ofTopics().forEach((key, setting) -> {
                 // The quorum refuses these. If they were left out, the user would rely on them in vain.
                 boolean isReliedOn = SAFEGUARDS.contains(setting) && "true".equals(change.set.get(key));
@@ -66,7 +66,7 @@ public record SettingChange(SortedMap<String, String> set, SortedSet<String> rem
         String minimum = TopicSettingTable.MIN_INSYNC_REPLICAS.topicKey();
         if (removed.contains(minimum) && !set.containsKey(minimum)) {
             change.set.put(minimum, Integer.toString(defaults.minInsyncReplicas()));
-            if (metadataVersion < MetadataVersion.KAFKA_PARITY) {
+            if (!Feature.EXTENDED_SETTINGS.isSupportedAt(metadataVersion)) {
                 change.removed.remove(minimum);
             }
         }

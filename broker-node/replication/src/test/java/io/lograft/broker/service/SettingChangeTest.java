@@ -2,6 +2,7 @@ package io.lograft.broker.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.control.TopicRules;
@@ -43,8 +44,9 @@ class SettingChangeTest {
 
     @Test
     void beforeTheUpgradeReadOnlyIsLeftForTheQuorumToRefuse() {
-        SettingChange change = SettingChange.ofTopic(Map.of("read.only", "true"), List.of(), MetadataVersion.ACCESS);
-        assertThat(TopicRules.checkConfigs(change.set(), MetadataVersion.ACCESS))
+        SettingChange change =
+                SettingChange.ofTopic(Map.of("read.only", "true"), List.of(), Feature.ACCESS_CONTROL.version());
+        assertThat(TopicRules.checkConfigs(change.set(), Feature.ACCESS_CONTROL.version()))
                 .isPresent();
     }
 
@@ -66,7 +68,7 @@ class SettingChangeTest {
         SettingChange change = SettingChange.ofTopic(
                 Map.of("segment.jitter.ms", "5", "flush.ms", "5", "preallocate", "banana"),
                 List.of("leader.replication.throttled.replicas"),
-                MetadataVersion.ACCESS);
+                Feature.ACCESS_CONTROL.version());
         assertThat(change.set()).isEqualTo(Map.of("flush.mode", "commit", "preallocate", "banana"));
         assertThat(change.removed()).isEmpty();
     }

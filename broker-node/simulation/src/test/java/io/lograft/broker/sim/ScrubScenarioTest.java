@@ -9,7 +9,7 @@ import io.lograft.broker.host.scrub.ScrubProgress;
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.WholeFile;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
@@ -130,7 +130,7 @@ class ScrubScenarioTest {
             assertThat(scrubs).as("seed %d", seed).allMatch(scrub -> scrub.findings() == 0);
 
             assertThat(scrubs.stream().anyMatch(scrub -> scrub.verifiedBytes() > 0))
-                    .isEqualTo(cluster.quorum().image().metadataVersion() >= MetadataVersion.BROKER_HEALTH);
+                    .isEqualTo(cluster.quorum().image().supports(Feature.SCRUB));
         }
     }
 

@@ -18,8 +18,8 @@ import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.setting.NetworkSettingTable;
@@ -234,7 +234,7 @@ public final class KafkaEndpoints implements AutoCloseable {
     public void keepAnnounced(EventLoop metadata, PeerCalls peers) {
         if (!addresses.isEmpty()) {
             metadata.scheduleEvery(ANNOUNCE_MS, () -> {
-                if (session.image().metadataVersion() >= MetadataVersion.KAFKA_ADDRESSES) {
+                if (session.image().supports(Feature.KAFKA_ADDRESSES)) {
                     announce();
                 } else {
                     probed.refresh(session.image(), peers);

@@ -42,7 +42,7 @@ import io.lograft.broker.transport.PeerChannels;
 import io.lograft.broker.vitals.LinkWatch;
 import io.lograft.broker.vitals.VitalsSampler;
 import io.lograft.metadata.command.DirectoryId;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.model.BrokerId;
 import io.lograft.model.TopicPartition;
@@ -177,9 +177,7 @@ public final class ClusterMember {
                 settings.replica(),
                 settings.upkeep().recoveryThreads(),
                 new RetentionPace(settings.upkeep().retentionCheckMs(), clocks::isSound),
-                new JournalDriver.Use(
-                        settings.journal(),
-                        () -> session.image().metadataVersion() >= MetadataVersion.STORED_PROCEDURES));
+                new JournalDriver.Use(settings.journal(), () -> session.image().supports(Feature.JOURNAL)));
         for (LogStorage storage : environment.storages().opened()) {
             DiskBudget diskBudget = new DiskBudget();
             Ports ports = new Ports(

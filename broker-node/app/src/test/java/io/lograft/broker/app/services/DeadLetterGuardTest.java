@@ -17,8 +17,8 @@ import io.lograft.broker.queue.service.DeadLetterGuard;
 import io.lograft.broker.queue.service.DeadLetterTopics;
 import io.lograft.broker.service.RuntimeChanges;
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.setting.RecordSettingTable;
 import io.lograft.model.PartitionId;
@@ -33,12 +33,12 @@ final class DeadLetterGuardTest {
     private static final String COPY = "errors.deadletterqueue.copy.record.enable";
     private static final Map<String, String> TAKES_LETTERS = Map.of("errors.deadletterqueue.group.enable", "true");
 
-    private final QueueBench bench = new QueueBench(MetadataVersion.KAFKA_PARITY);
+    private final QueueBench bench = new QueueBench(Feature.QUEUES.version());
     private final TestAccess access = new TestAccess(SecurityMode.REQUIRED);
     private final DeadLetterTopics topics = bench.cluster.deadLetterTopics();
 
     DeadLetterGuardTest() {
-        access.raiseMetadataVersion(MetadataVersion.KAFKA_PARITY);
+        access.raiseMetadataVersion(Feature.QUEUES.version());
     }
 
     private CommandReply set(String user, Map<String, String> settings) {
@@ -167,7 +167,8 @@ final class DeadLetterGuardTest {
 
     @Test
     void aLaterTopicSendsNoLettersUntilAUserWhoMayReadItHasChosen() {
-        bench.cluster.metadata.carryOut(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.BROKER_HEALTH));
+        bench.cluster.metadata.carryOut(
+                new MetadataCommand.RaiseMetadataVersion(Feature.DEAD_LETTER_PRINCIPAL.version()));
         Gatekeeper gatekeeper = access.caller("eve", "test").gatekeeper();
         bench.cluster.mayRead =
                 (who, topic) -> gatekeeper.may(Identity.parse(who), Operation.READ, Resource.topic(topic));

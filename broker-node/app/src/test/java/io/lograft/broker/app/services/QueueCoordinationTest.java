@@ -19,8 +19,8 @@ import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.transport.Destination;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.model.BrokerId;
@@ -64,7 +64,7 @@ final class QueueCoordinationTest {
     private final PartitionId partition;
 
     QueueCoordinationTest() {
-        cluster.metadata.carryOut(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.KAFKA_PARITY));
+        cluster.metadata.carryOut(new MetadataCommand.RaiseMetadataVersion(Feature.QUEUES.version()));
         storeBroker = ((Destination.Found)
                         cluster.await(cluster.topic(InternalTopic.QUEUES).find(QUEUE)))
                 .broker();

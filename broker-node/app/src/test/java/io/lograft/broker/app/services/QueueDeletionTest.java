@@ -4,7 +4,6 @@ import static io.lograft.broker.app.services.QueueBench.QUEUE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.queue.QueueCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.PartitionId;
 import java.util.Map;
 import java.util.Optional;
@@ -13,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class QueueDeletionTest {
     @ParameterizedTest
-    @ValueSource(ints = {MetadataVersion.KAFKA_PARITY, MetadataVersion.STORED_PROCEDURES})
+    @ValueSource(ints = {5, 6})
     void theStateOfADeletedTopicGoesWithItsQueue(int metadataVersion) {
         QueueBench bench = new QueueBench(metadataVersion);
         PartitionId mails = bench.createTopic("mails", Map.of("remote.storage.enable", "true"));

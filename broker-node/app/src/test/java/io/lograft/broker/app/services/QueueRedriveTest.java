@@ -13,7 +13,7 @@ import io.lograft.broker.queue.redrive.RedriveStep;
 import io.lograft.broker.queue.runtime.RedriveGroup;
 import io.lograft.broker.queue.runtime.RedriveSteps;
 import io.lograft.broker.queue.store.QueueStateShard;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.record.RecordHeader;
@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Redrives over real logs and a real store. */
 final class QueueRedriveTest {
-    private final QueueBench bench = new QueueBench(MetadataVersion.STORED_PROCEDURES);
+    private final QueueBench bench = new QueueBench(Feature.BROKER_REDRIVES.version());
     private final TransactionalCluster cluster = bench.cluster;
     private final PartitionId letters =
             bench.createTopic(LETTERS, Map.of("errors.deadletterqueue.group.enable", "true"));

@@ -28,8 +28,8 @@ import io.lograft.broker.service.offset.OffsetQuestion;
 import io.lograft.broker.transaction.TransactionEnding;
 import io.lograft.broker.transaction.service.TransactionCoordination;
 import io.lograft.broker.transport.Destination;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
@@ -78,7 +78,7 @@ final class TransactionCoordinationTest {
     private ProducerEpoch producer;
 
     private void start() {
-        cluster.metadata.carryOut(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.KAFKA_PARITY));
+        cluster.metadata.carryOut(new MetadataCommand.RaiseMetadataVersion(Feature.TRANSACTIONS.version()));
         TopicId topic = cluster.createTopic("orders", 6);
         IntStream.range(0, 6).forEach(number -> partitions.add(new PartitionId(topic, number)));
         coordinatorId = ((Destination.Found) cluster.await(
@@ -248,7 +248,7 @@ final class TransactionCoordinationTest {
     @EnumSource
     void aTransactionThatLosesARestorableTopicCommitsNeitherRecordsNorOffsets(Afterwards afterwards) {
         start();
-        cluster.metadata.carryOut(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.STORED_PROCEDURES));
+        cluster.metadata.carryOut(new MetadataCommand.RaiseMetadataVersion(Feature.RESTORE_EPOCHS.version()));
         PartitionId tiered =
                 new PartitionId(cluster.createTopic("results", 1, Map.of("remote.storage.enable", "true")), 0);
         writeAll(0, V2);
@@ -285,7 +285,7 @@ final class TransactionCoordinationTest {
     /** As in a restored cluster. The producer id names a partition that this cluster's topic will not have. */
     @Test
     void aLeaderEndsATransactionBeforeAnyProducerHasAskedForACoordinator() {
-        cluster.metadata.carryOut(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.KAFKA_PARITY));
+        cluster.metadata.carryOut(new MetadataCommand.RaiseMetadataVersion(Feature.TRANSACTIONS.version()));
         PartitionId restored = new PartitionId(cluster.createTopic("orders", 1), 0);
         ByteBuffer batch = batch(new ProducerEpoch(TransactionalProducerIds.of(15, 7), (short) 0), 0, true);
         cluster.await(cluster.replica(restored)

@@ -7,8 +7,8 @@ import io.lograft.broker.queue.QueueStatus;
 import io.lograft.broker.queue.Settlement;
 import io.lograft.broker.queue.runtime.QueueMetrics;
 import io.lograft.broker.replica.runtime.ReadView;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.PartitionId;
 import java.util.Collections;
 import java.util.List;
@@ -23,7 +23,7 @@ final class UnattendedQueueTest {
     /** Beyond the first check of retention. */
     private static final long EXPIRED_MS = 320_000;
 
-    private final QueueBench bench = new QueueBench(MetadataVersion.BROKER_HEALTH);
+    private final QueueBench bench = new QueueBench(Feature.DEAD_LETTERS_ON_EXPIRY.version());
     private final PartitionId jobs = bench.createTopic("jobs", SHORT);
 
     UnattendedQueueTest() {

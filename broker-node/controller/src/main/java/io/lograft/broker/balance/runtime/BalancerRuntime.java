@@ -7,8 +7,8 @@ import io.lograft.broker.balance.Balancer;
 import io.lograft.broker.balance.BrokerReport;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.PlannedMove;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
@@ -150,13 +150,12 @@ public final class BalancerRuntime {
 
     /** Brokers of earlier versions cannot report, so none is asked while the cluster may have one. */
     private void afterReports(Consumer<Optional<BalancerPort.View>> next) {
-        CompletableFuture<?>[] reports =
-                follow().filter(view -> view.image().metadataVersion() >= MetadataVersion.STORED_PROCEDURES).stream()
-                        .flatMap(view -> view.image().replicaBrokers().stream())
-                        .filter(BrokerImage::isLive)
-                        .map(broker -> port.report(broker.id())
-                                .handleAsync((report, failure) -> reported(broker.id(), report, failure), loop))
-                        .toArray(CompletableFuture[]::new);
+        CompletableFuture<?>[] reports = follow().filter(view -> view.image().supports(Feature.HEALING)).stream()
+                .flatMap(view -> view.image().replicaBrokers().stream())
+                .filter(BrokerImage::isLive)
+                .map(broker -> port.report(broker.id())
+                        .handleAsync((report, failure) -> reported(broker.id(), report, failure), loop))
+                .toArray(CompletableFuture[]::new);
         CompletableFuture<Void> enough = CompletableFuture.allOf(reports);
         EventLoop.Timer timer = loop.schedule(REPORT_MS_MAX, () -> enough.complete(null));
         var unused = enough.whenComplete((done, failure) -> loop.execute(() -> {

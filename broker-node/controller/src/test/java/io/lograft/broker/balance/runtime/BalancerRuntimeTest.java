@@ -10,6 +10,7 @@ import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.TopicDefaults;
@@ -78,7 +79,7 @@ final class BalancerRuntimeTest implements BalancerPort {
 
     @Test
     void aClusterThatIsNotUpgradedOnlyGetsAdvice() {
-        form(MetadataVersion.KAFKA_PARITY);
+        form(Feature.HEALING.version() - 1);
         run(20_000);
         assertThat(runtime.lastStatus().orElseThrow().moves()).hasSize(3).allMatch(BalanceStatus.Move::isAdvice);
         assertThat(commands).isEmpty();

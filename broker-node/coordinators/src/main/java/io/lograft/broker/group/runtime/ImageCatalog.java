@@ -1,7 +1,7 @@
 package io.lograft.broker.group.runtime;
 
 import io.lograft.broker.group.TopicCatalog;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -77,13 +77,8 @@ final class ImageCatalog implements TopicCatalog {
     }
 
     @Override
-    public boolean storesProcedures() {
-        return image.metadataVersion() >= MetadataVersion.STORED_PROCEDURES;
-    }
-
-    @Override
     public int leaderEpoch(PartitionId partition) {
-        if (!storesProcedures()) {
+        if (!supports(Feature.RESTORE_EPOCHS)) {
             return -1;
         }
         // An offset that is committed before the groups hear of a restore must count as one from before it.
@@ -127,7 +122,7 @@ final class ImageCatalog implements TopicCatalog {
     }
 
     @Override
-    public boolean hasKafkaParity() {
-        return image.metadataVersion() >= MetadataVersion.KAFKA_PARITY;
+    public boolean supports(Feature feature) {
+        return image.supports(feature);
     }
 }

@@ -1,7 +1,7 @@
 package io.lograft.broker.queue.runtime;
 
 import io.lograft.broker.queue.QueueCommand;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
@@ -32,7 +32,7 @@ record QueueDeletion(QueueContext context, String queue) {
     /** Of all topics, also those that were restored under another name, and the position of redrives. */
     CompletableFuture<AskAboutQueueResponse> ofQueue(List<String> names) {
         ClusterImage image = context.image().get();
-        if (image.metadataVersion() < MetadataVersion.STORED_PROCEDURES) {
+        if (!image.supports(Feature.WHOLE_QUEUE_DELETION)) {
             return ofTopics(names);
         }
         int shardCount = image.topic(InternalTopic.QUEUES.topicName())

@@ -25,8 +25,8 @@ import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.read.PartitionReader;
 import io.lograft.broker.transport.PeerCalls;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.Setting;
@@ -184,15 +184,15 @@ public final class QueueLeaders implements QueueCoordination {
 
     @Override
     public CompletableFuture<QueueReport> restoreRedrive(String queue, PartitionId letters, LetterPlace next) {
-        if (context.image().get().metadataVersion() < MetadataVersion.STORED_PROCEDURES) {
+        if (!context.image().get().supports(Feature.BROKER_REDRIVES)) {
             return CompletableFuture.completedFuture(QueueReport.refused(
                     ErrorCode.INVALID_REQUEST,
-                    "the position of a redrive needs metadata version " + MetadataVersion.STORED_PROCEDURES));
+                    "the position of a redrive needs metadata version " + Feature.BROKER_REDRIVES.version()));
         }
         return ClusterRedriveSteps.advance(context, queue, letters, next).thenApply(QueueMessages::report);
     }
 
-    /** The steps of a redrive, for {@link #redrive}. Only from {@link MetadataVersion#STORED_PROCEDURES} on. */
+    /** The steps of a redrive, for {@link #redrive}. Only from {@link Feature#BROKER_REDRIVES} on. */
     public RedriveSteps redriveSteps(String queue, LeadershipBarrier barrier, RedriveGroup group) {
         return new ClusterRedriveSteps(context, queue, barrier, group);
     }

@@ -3,7 +3,7 @@ package io.lograft.broker.queue.runtime;
 import io.lograft.broker.queue.QueuePolicy;
 import io.lograft.broker.queue.ScanRules;
 import io.lograft.broker.service.offset.OffsetQuestion;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.QueueSettingTable;
@@ -50,7 +50,7 @@ public final class QueueSettings {
                         of(image, queue, QueueSettingTable.SHARE_ORDER).equals("key"),
                         hasDelays,
                         isCommitted ? Isolation.COMMITTED : Isolation.UNCOMMITTED,
-                        hasDelays && image.metadataVersion() >= MetadataVersion.STORED_PROCEDURES),
+                        hasDelays && image.supports(Feature.DELIVERY_TIME_FORMATS)),
                 new QueuePolicy.Retries(
                         of(image, queue, QueueSettingTable.SHARE_ATTEMPTS),
                         of(image, queue, QueueSettingTable.SHARE_BACKOFF),
@@ -83,7 +83,7 @@ public final class QueueSettings {
 
     /** The queues whose unfinished records become dead letters before retention deletes them. */
     List<String> keepingExpired(ClusterImage image) {
-        return image.metadataVersion() < MetadataVersion.BROKER_HEALTH
+        return !image.supports(Feature.DEAD_LETTERS_ON_EXPIRY)
                 ? List.of()
                 : image.settingsOwners().stream()
                         .filter(owner -> owner.kind() == SettingsOwner.Kind.GROUP)

@@ -5,7 +5,7 @@ import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.service.SettingChange;
 import io.lograft.metadata.command.CommandReply;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.model.ErrorCode;
@@ -96,8 +96,7 @@ public record DeadLetterGuard(DeadLetterTopics topics, QueueCoordination queues)
 
     /** A choice that needed no rights has no chooser. */
     private void sign(SettingChange change, Caller chooser) {
-        if (chooser.gatekeeper().isEnforcing()
-                && topics.image().get().metadataVersion() >= MetadataVersion.BROKER_HEALTH) {
+        if (chooser.gatekeeper().isEnforcing() && topics.image().get().supports(Feature.DEAD_LETTER_PRINCIPAL)) {
             change.set().put(CHOOSER_KEY, chooser.identity().text());
         } else {
             change.removed().add(CHOOSER_KEY);

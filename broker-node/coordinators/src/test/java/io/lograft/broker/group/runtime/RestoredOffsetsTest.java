@@ -12,6 +12,7 @@ import io.lograft.broker.group.GroupTransaction;
 import io.lograft.broker.group.TopicCatalog;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
@@ -56,7 +57,7 @@ final class RestoredOffsetsTest {
     @BeforeEach
     void createATieredTopic() throws IOException {
         BrokerId self = new BrokerId(1);
-        submit(new MetadataCommand.FormCluster("cluster", MetadataVersion.STORED_PROCEDURES));
+        submit(new MetadataCommand.FormCluster("cluster", Feature.RESTORE_EPOCHS.version()));
         submit(new MetadataCommand.RegisterBroker(
                 self, new UUID(1, 1), "", new BrokerAddress("host", 7400, ""), List.of(), true));
         submit(new MetadataCommand.UnfenceBroker(
@@ -302,7 +303,7 @@ final class RestoredOffsetsTest {
 
     @Test
     void theOffsetOfASealedTopicStaysBeyondItsUploads() throws IOException {
-        submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.BROKER_HEALTH));
+        submit(new MetadataCommand.RaiseMetadataVersion(Feature.OFFSET_JUMPS.version()));
         ask(commit(50));
         submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
         decide(effects -> shard.topicsChanged(topics(), NOW, effects));

@@ -21,6 +21,7 @@ import io.lograft.broker.group.Subscription;
 import io.lograft.broker.group.Timeouts;
 import io.lograft.broker.group.TopicCatalog;
 import io.lograft.broker.group.consumer.ConsumerGroup;
+import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -42,7 +43,12 @@ final class ShareGroupTest {
     private GroupShard shard;
     private long nowMs;
 
-    private record Catalog(Map<String, Integer> partitionCounts, boolean hasKafkaParity) implements TopicCatalog {
+    private record Catalog(Map<String, Integer> partitionCounts, boolean isUpgraded) implements TopicCatalog {
+        @Override
+        public boolean supports(Feature feature) {
+            return isUpgraded;
+        }
+
         @Override
         public List<String> names() {
             return partitionCounts.keySet().stream().sorted().toList();

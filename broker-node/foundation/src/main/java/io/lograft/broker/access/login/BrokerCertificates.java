@@ -9,7 +9,7 @@ import io.lograft.client.tls.Authorities;
 import io.lograft.client.tls.Certificates;
 import io.lograft.client.tls.PublicFiles;
 import io.lograft.client.tls.TlsFiles;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Amount;
 import io.lograft.model.BrokerId;
@@ -93,7 +93,7 @@ public final class BrokerCertificates {
     public Optional<String> adviceOnNames() {
         return authorityWithoutRules()
                 .map(authority -> "users with a certificate of " + authority
-                        + " are named by their common name at metadata version " + MetadataVersion.ACCESS
+                        + " are named by their common name at metadata version " + Feature.ACCESS_CONTROL.version()
                         + " (Lograft 0.2.0), and otherwise by their whole subject, such as User:CN=admin,O=Shop. "
                         + CHOOSE_NAMES);
     }
@@ -123,7 +123,9 @@ public final class BrokerCertificates {
      * because every new cluster begins with the first one.
      */
     private boolean keepsCommonNames() {
-        return !hasRules() && image.get().metadataVersion() == MetadataVersion.ACCESS;
+        return !hasRules()
+                && image.get().supports(Feature.ACCESS_CONTROL)
+                && !image.get().supports(Feature.CERTIFICATE_SUBJECTS);
     }
 
     /** Empty where the other side has shown no certificate. */

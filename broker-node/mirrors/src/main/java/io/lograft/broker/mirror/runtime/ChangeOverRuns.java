@@ -6,7 +6,7 @@ import io.lograft.broker.mirror.ChangeOverUndo;
 import io.lograft.broker.mirror.GroupsAtRisk;
 import io.lograft.broker.mirror.MirrorException;
 import io.lograft.broker.text.TerminalText;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorProgress;
 import io.lograft.metadata.command.TopicLink;
@@ -125,7 +125,7 @@ final class ChangeOverRuns {
                     + Amount.ofSeconds(upkeep.getOffsetsAgeMs() / 1_000)
                     + " ago, so consumers read again what they have read since");
         }
-        if (context.image().metadataVersion() < MetadataVersion.STORED_PROCEDURES) {
+        if (!context.image().supports(Feature.MIRROR_PROGRESS)) {
             // Only the memory of the broker that copies the offsets knows the groups at risk.
             notes.addAll(upkeep.getNotesList());
         }

@@ -10,7 +10,6 @@ import io.lograft.broker.service.read.ReadSource;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.TopicDefaults;
@@ -64,11 +63,6 @@ public record MirrorContext(
 
     ClusterImage image() {
         return state.image();
-    }
-
-    /** False while the cluster's metadata version lets no {@link MirrorChange.OfStandby} pass. */
-    boolean keepsStandby() {
-        return image().metadataVersion() >= MetadataVersion.BROKER_HEALTH;
     }
 
     /** Throws for a name that no mirror has. */

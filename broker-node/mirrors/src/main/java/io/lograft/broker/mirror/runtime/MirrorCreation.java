@@ -9,9 +9,9 @@ import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.broker.mirror.SourceView;
 import io.lograft.broker.mirror.TopicPlan;
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.TopicLink;
@@ -159,10 +159,10 @@ final class MirrorCreation {
         if (!request.getUsers()) {
             return request.getAcls() ? FollowedAccess.Scope.ACLS : FollowedAccess.Scope.NONE;
         }
-        if (!context.keepsStandby()) {
+        if (!context.image().supports(Feature.STANDBY_MIRRORS)) {
             throw new MirrorException(
                     ErrorCode.UNSUPPORTED_VERSION,
-                    "copying users needs metadata version " + MetadataVersion.BROKER_HEALTH);
+                    "copying users needs metadata version " + Feature.STANDBY_MIRRORS.version());
         }
         return FollowedAccess.Scope.USERS;
     }
@@ -177,9 +177,9 @@ final class MirrorCreation {
                     "these entries do not come from the source, and stay. Remove those that were revoked there: "
                             + Amount.some(own));
         }
-        if (request.getAcls() && !context.keepsStandby()) {
+        if (request.getAcls() && !context.image().supports(Feature.STANDBY_MIRRORS)) {
             response.addNotes(
-                    "below metadata version " + MetadataVersion.BROKER_HEALTH + ", the ACLs are copied only once");
+                    "below metadata version " + Feature.STANDBY_MIRRORS.version() + ", the ACLs are copied only once");
         }
     }
 
@@ -191,14 +191,16 @@ final class MirrorCreation {
                 checkReadOnly(name);
                 TopicLink link = TopicLink.of(reverse.topic(), mirror.name(), reverse.origin());
                 takeOvers.add(new MirrorChange.LinkExisting(
-                        context.keepsStandby() ? link.with(link.findings().caughtUp(reverse.caughtUpAtMs())) : link));
+                        context.image().supports(Feature.STANDBY_MIRRORS)
+                                ? link.with(link.findings().caughtUp(reverse.caughtUpAtMs()))
+                                : link));
             }
         });
         List<MirrorChange.CopyAccess> copies = access.changes();
         copies.forEach(copy -> MirrorContext.check(alterAccess.apply(copy.change())));
         MirrorContext.await(context.change(new MirrorChange.Define(mirror)));
         MirrorContext.await(context.changeAll(takeOvers));
-        if (access.scope() != FollowedAccess.Scope.NONE && context.keepsStandby()) {
+        if (access.scope() != FollowedAccess.Scope.NONE && context.image().supports(Feature.STANDBY_MIRRORS)) {
             MirrorContext.await(context.change(new MirrorChange.FollowAccess(mirror, access.scope())));
             // The entries are here already, and this stores their fingerprints.
             MirrorContext.await(context.changeAll(

@@ -8,6 +8,7 @@ import io.lograft.broker.mirror.PartitionCopy;
 import io.lograft.broker.mirror.SourceAnswer;
 import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.broker.mirror.SourceView;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.TopicLink;
@@ -318,7 +319,7 @@ final class MirrorFetcher implements MirrorLoop.Work {
 
     /** Stores when the compacted copies had everything, so that their next leaders notice missed tombstones too. */
     private void storeTimes() {
-        if (nowMs() < storeTimesAtMs || !context.keepsStandby()) {
+        if (nowMs() < storeTimesAtMs || !context.image().supports(Feature.STANDBY_MIRRORS)) {
             return;
         }
         Map<TopicId, SortedMap<Integer, Long>> times = new TreeMap<>();

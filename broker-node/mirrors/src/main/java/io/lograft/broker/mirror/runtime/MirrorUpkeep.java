@@ -5,7 +5,7 @@ import io.lograft.broker.mirror.GroupsAtRisk;
 import io.lograft.broker.mirror.MirrorException;
 import io.lograft.broker.mirror.OffsetCopy;
 import io.lograft.broker.mirror.SourceCluster;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.control.TopicRules;
@@ -244,7 +244,7 @@ final class MirrorUpkeep implements MirrorLoop.Work {
 
     private CompletableFuture<Void> store(SortedMap<String, List<String>> atRisk) {
         ClusterImage image = context.image();
-        return image.metadataVersion() < MetadataVersion.STORED_PROCEDURES
+        return !image.supports(Feature.MIRROR_PROGRESS)
                         || image.mirrors()
                                 .progress(mirror.name())
                                 .groupsAtRisk()

@@ -14,7 +14,7 @@ import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.broker.mirror.SourceCluster.GroupState;
 import io.lograft.broker.mirror.SourceCluster.Position;
 import io.lograft.broker.mirror.SourceView;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.control.TopicRules;
 import io.lograft.metadata.image.ClusterImage;
@@ -106,9 +106,9 @@ final class OffsetSync {
         List<String> notes = new ArrayList<>();
         // A worker that comes here after a promotion would otherwise create its queue again, and repeat all its work.
         names(groups, GroupState.Kind.QUEUE)
-                .filter(queues -> !context.keepsStandby())
+                .filter(queues -> !context.image().supports(Feature.STANDBY_MIRRORS))
                 .ifPresent(queues -> notes.add("the source's queues (share groups) are not copied: " + queues
-                        + ". That needs metadata version " + MetadataVersion.BROKER_HEALTH));
+                        + ". That needs metadata version " + Feature.STANDBY_MIRRORS.version()));
         names(groups, GroupState.Kind.FORBIDDEN)
                 .ifPresent(forbidden -> notes.add(
                         "offsets are not copied for groups that the mirror's user may not describe at the source: "
@@ -154,8 +154,9 @@ final class OffsetSync {
         List<TopicPartition> behind =
                 barrier.waiting().map(reading -> reading.behind(copies)).orElse(List.of());
         List<String> notes = new ArrayList<>(notesOnSource);
-        SortedMap<String, QueueCopy> queues =
-                context.keepsStandby() ? QueueCopy.all(image, barrier, copies) : new TreeMap<>();
+        SortedMap<String, QueueCopy> queues = context.image().supports(Feature.STANDBY_MIRRORS)
+                ? QueueCopy.all(image, barrier, copies)
+                : new TreeMap<>();
         SortedMap<String, Supplier<CompletableFuture<Void>>> commits = new TreeMap<>();
         List<String> activeAtSource = new ArrayList<>();
         reached.ifPresent(reading -> {

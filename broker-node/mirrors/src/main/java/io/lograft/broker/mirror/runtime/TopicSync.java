@@ -8,6 +8,7 @@ import io.lograft.broker.mirror.SourceView;
 import io.lograft.broker.mirror.TopicPlan;
 import io.lograft.broker.service.LinkSettings;
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
@@ -169,7 +170,7 @@ final class TopicSync {
         List<OffsetGaps> wanted = gaps.get(name);
         return context.image()
                 .topic(name)
-                .filter(topic -> context.keepsStandby()
+                .filter(topic -> context.image().supports(Feature.STANDBY_MIRRORS)
                         && !wanted.isEmpty()
                         && !wanted.equals(topic.growth().offsetGaps()))
                 .map(topic -> new MetadataCommand.AlterMirror(new MirrorChange.CopyGaps(topic.id(), wanted)));

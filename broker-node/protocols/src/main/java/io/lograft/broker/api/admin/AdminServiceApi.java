@@ -11,7 +11,7 @@ import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.broker.service.TopicChanges;
 import io.lograft.broker.transport.Responder;
 import io.lograft.metadata.command.CommandReply;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.control.TopicRules;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
@@ -158,7 +158,7 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
         }
         long available =
                 image.replicaBrokers().stream().filter(BrokerImage::isAvailable).count();
-        String later = image.metadataVersion() >= MetadataVersion.TOPIC_GROWTH
+        String later = image.supports(Feature.TOPIC_GROWTH)
                 ? "; it gets the others once they are back"
                 : ", and keeps that number; once they are back: lograft partition reassign plan --topic "
                         + made.getName() + " --replication-factor " + usual;

@@ -8,8 +8,8 @@ import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.broker.transport.Responder;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Retirement;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.model.BrokerId;
@@ -177,11 +177,11 @@ public final class BalanceServiceApi extends BalanceServiceGrpc.BalanceServiceIm
     /** A controller of an earlier build would not understand the request well enough to say this. */
     private void checkVersion() {
         int version = state.image().metadataVersion();
-        if (version < MetadataVersion.STORED_PROCEDURES) {
+        if (!Feature.HEALING.isSupportedAt(version)) {
             throw new RefusedException(
                     ErrorCode.UNSUPPORTED_VERSION,
-                    "this needs metadata version " + MetadataVersion.STORED_PROCEDURES + ", and the cluster has "
-                            + version + ". Once all brokers run this version: lograft metadata upgrade");
+                    "this needs metadata version " + Feature.HEALING.version() + ", and the cluster has " + version
+                            + ". Once all brokers run this version: lograft metadata upgrade");
         }
     }
 

@@ -14,7 +14,7 @@ import io.lograft.broker.replica.transport.Flushable;
 import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.service.ProduceLimits;
 import io.lograft.broker.transport.Callers;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.ProduceBatch;
@@ -266,7 +266,8 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
     }
 
     private synchronized void finish(ProduceResult.Builder result) {
-        collected.addResults(result.setTakesFirstSequence(facts.metadataVersion() >= MetadataVersion.NAMED_GAPS));
+        collected.addResults(
+                result.setTakesFirstSequence(Feature.SEQUENCE_GAPS.isSupportedAt(facts.metadataVersion())));
         ended();
     }
 

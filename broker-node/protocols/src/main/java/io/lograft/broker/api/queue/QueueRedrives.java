@@ -12,7 +12,7 @@ import io.lograft.broker.queue.runtime.RedriveMessages;
 import io.lograft.broker.queue.runtime.RedriveSteps;
 import io.lograft.broker.queue.service.DeadLetterGuard;
 import io.lograft.broker.service.LeadershipBarrier;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.QueueSettingTable;
@@ -32,7 +32,7 @@ import java.util.concurrent.CompletableFuture;
 /** Serves the calls of a redrive. The futures fail with the status for the client. Safe for use by several threads. */
 public record QueueRedrives(QueueLeaders queues, LeadershipBarrier barrier, RedriveGroup group) {
     static boolean isServedIn(ClusterImage image) {
-        return image.metadataVersion() >= MetadataVersion.STORED_PROCEDURES;
+        return image.supports(Feature.BROKER_REDRIVES);
     }
 
     /** {@code described} is the queue with all its topics, also those that the caller may not see. */
@@ -43,7 +43,7 @@ public record QueueRedrives(QueueLeaders queues, LeadershipBarrier barrier, Redr
         if (!isServedIn(image)) {
             throw GrpcErrors.exception(
                     ErrorCode.INVALID_REQUEST,
-                    "RedriveQueue needs metadata version " + MetadataVersion.STORED_PROCEDURES
+                    "RedriveQueue needs metadata version " + Feature.BROKER_REDRIVES.version()
                             + ": run lograft metadata upgrade");
         }
         if (name.isEmpty()) {

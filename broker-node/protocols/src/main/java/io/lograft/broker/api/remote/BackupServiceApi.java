@@ -10,7 +10,7 @@ import io.lograft.broker.remote.point.PointDraft;
 import io.lograft.broker.remote.point.PointObstacle;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.broker.transport.Responder;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
@@ -63,11 +63,11 @@ public final class BackupServiceApi extends BackupServiceGrpc.BackupServiceImplB
                 .filter(image::isFirstLive)
                 .findFirst()
                 .orElseThrow(() -> GrpcErrors.exception(ErrorCode.UNAVAILABLE, "no broker is live"));
-        if (!RestorePoints.areTakenIn(image)) {
+        if (!image.supports(Feature.RESTORE_POINTS)) {
             throw GrpcErrors.exception(
                     ErrorCode.UNSUPPORTED_VERSION,
-                    "restore points need metadata version " + MetadataVersion.BROKER_HEALTH + ", and this cluster has "
-                            + image.metadataVersion() + "; run: lograft metadata upgrade");
+                    "restore points need metadata version " + Feature.RESTORE_POINTS.version()
+                            + ", and this cluster has " + image.metadataVersion() + "; run: lograft metadata upgrade");
         }
         if (!writer.equals(self) && !request.getIsForwarded()) {
             return peers.ask(

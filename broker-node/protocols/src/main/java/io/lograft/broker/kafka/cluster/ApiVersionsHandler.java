@@ -4,7 +4,7 @@ import io.lograft.broker.kafka.connection.AddressedVersionsRequest;
 import io.lograft.broker.kafka.connection.Call;
 import io.lograft.broker.kafka.connection.RequestHandler;
 import io.lograft.broker.kafka.mapping.KafkaCluster;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -83,7 +83,7 @@ public final class ApiVersionsHandler implements RequestHandler {
             addFeature(response, "transaction.version", TRANSACTION_VERSION);
         }
         // The requests of share groups are announced before that, so that their refusal can name the upgrade.
-        if (cluster.image().metadataVersion() >= MetadataVersion.KAFKA_PARITY) {
+        if (cluster.image().supports(Feature.QUEUES)) {
             addFeature(response, "share.version", SHARE_VERSION);
         }
         call.answer(response);

@@ -20,8 +20,8 @@ import io.lograft.broker.replica.ReaderState;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.StreamKind;
 import io.lograft.metadata.command.BrokerAddress;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.model.BrokerId;
 import io.lograft.model.EpochStart;
@@ -54,7 +54,7 @@ final class RackFetchTest {
 
     @BeforeEach
     void followUpToOffsetTwo() {
-        broker.metadata().submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.OPERATIONS));
+        broker.metadata().submit(new MetadataCommand.RaiseMetadataVersion(Feature.RACKS_AND_LOGGING.version()));
         broker.metadata().submit(new MetadataCommand.AlterAccess(List.of(MAY_READ), List.of()));
         place(SELF, "here");
         place(OTHER, "there");

@@ -4,7 +4,7 @@ import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.broker.remote.legacy.ShardBackups;
 import io.lograft.broker.remote.point.PointDraft.PendingTransaction;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.TopicId;
 import java.util.List;
@@ -99,7 +99,6 @@ public final class Backups {
 
     /** Half a restore is no backup, and would only be a second cluster to choose from. */
     public static boolean isWorthSaving(ClusterImage image) {
-        return image.metadataVersion() >= MetadataVersion.KAFKA_PARITY
-                && !image.remote().isBeingRestored();
+        return image.supports(Feature.REMOTE_STORAGE) && !image.remote().isBeingRestored();
     }
 }

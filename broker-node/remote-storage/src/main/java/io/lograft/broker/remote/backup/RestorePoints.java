@@ -6,8 +6,8 @@ import io.lograft.broker.remote.point.PointDraft;
 import io.lograft.broker.remote.point.PointDraft.PartAnswer;
 import io.lograft.broker.remote.point.PointDraft.PartQuestion;
 import io.lograft.broker.remote.point.PointObstacle;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
@@ -105,11 +105,6 @@ public final class RestorePoints {
         context.loop().scheduleEvery(LOOK_MS, this::look);
     }
 
-    /** Older brokers cannot take part in a restore point. */
-    public static boolean areTakenIn(ClusterImage image) {
-        return image.metadataVersion() >= MetadataVersion.BROKER_HEALTH;
-    }
-
     public PointStatus status() {
         return status;
     }
@@ -132,7 +127,7 @@ public final class RestorePoints {
 
     private void look() {
         ClusterImage image = context.image().get();
-        if (!areTakenIn(image) || !image.isFirstLive(context.self())) {
+        if (!image.supports(Feature.RESTORE_POINTS) || !image.isFirstLive(context.self())) {
             resign();
             return;
         }

@@ -1,13 +1,13 @@
 package io.lograft.broker.remote.inspect;
 
 import io.lograft.broker.remote.backup.MetadataSeries;
-import io.lograft.broker.remote.backup.RestorePoints;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.NewestBackup;
 import io.lograft.broker.remote.format.RestorePoint;
 import io.lograft.broker.remote.format.SchemasBackup;
 import io.lograft.broker.remote.legacy.OffsetsBackup;
 import io.lograft.broker.remote.store.StoreException;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.proto.v1.StorageProblem;
 import java.util.List;
@@ -20,7 +20,7 @@ record BackupVerifier(VerificationStep step, ClusterImage image) {
     void run() throws StoreException {
         boolean hasMetadata = check(BackupKeys.METADATA, MetadataSeries::decode);
         check(BackupKeys.SCHEMAS, SchemasBackup::decode);
-        boolean hasPoint = RestorePoints.areTakenIn(image) && check(BackupKeys.POINTS, RestorePoint::decode);
+        boolean hasPoint = image.supports(Feature.RESTORE_POINTS) && check(BackupKeys.POINTS, RestorePoint::decode);
         if (!hasPoint) {
             check(BackupKeys.GROUPS, OffsetsBackup::decode);
             check(BackupKeys.QUEUES, OffsetsBackup::decode);

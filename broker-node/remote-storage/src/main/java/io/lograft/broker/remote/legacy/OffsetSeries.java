@@ -5,7 +5,7 @@ import io.lograft.broker.remote.backup.BackupSeries;
 import io.lograft.broker.remote.backup.Backups;
 import io.lograft.broker.remote.format.NewestBackup;
 import io.lograft.broker.remote.format.SavedOffset;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Feature;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -54,7 +54,7 @@ final class OffsetSeries {
             return;
         }
         List<SavedOffset> offsets = shard.offsets().stream().sorted(ORDER).toList();
-        OffsetsBackup next = checkpoints.image().metadataVersion() < MetadataVersion.STORED_PROCEDURES
+        OffsetsBackup next = !checkpoints.image().supports(Feature.OUTPUT_TOPICS)
                 ? new OffsetsBackup(offsets, Optional.empty())
                 : new OffsetsBackup(
                         offsets,

@@ -2,8 +2,8 @@ package io.lograft.broker.remote.legacy;
 
 import io.lograft.broker.remote.backup.BackupContext;
 import io.lograft.broker.remote.backup.Backups;
-import io.lograft.broker.remote.backup.RestorePoints;
 import io.lograft.broker.remote.format.SavedOffset;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.PartitionId;
@@ -75,7 +75,7 @@ public final class ShardBackups {
 
     /** The ends are asked after the offsets, so they include all that was written for those offsets. */
     private void askForOffsets() {
-        if (RestorePoints.areTakenIn(context.image().get())) {
+        if (context.image().get().supports(Feature.RESTORE_POINTS)) {
             offsets = Map.of();
             return;
         }

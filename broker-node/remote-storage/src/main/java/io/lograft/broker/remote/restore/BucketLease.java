@@ -7,8 +7,8 @@ import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.StoreCalls;
 import io.lograft.broker.remote.store.StoreException;
 import io.lograft.metadata.command.BrokerRef;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
@@ -93,7 +93,7 @@ public final class BucketLease {
             ClusterImage image = metadata.get();
             BrokerRef self = registration.get();
             if (clock().nowMs() >= renewAtMs
-                    && image.metadataVersion() >= MetadataVersion.BROKER_HEALTH
+                    && image.supports(Feature.BUCKET_LEASE)
                     && !image.remote().logs().isEmpty()
                     && image.isFirstLive(self.id())) {
                 image.broker(self.id())

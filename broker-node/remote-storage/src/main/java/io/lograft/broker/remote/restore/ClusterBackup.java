@@ -1,13 +1,13 @@
 package io.lograft.broker.remote.restore;
 
 import io.lograft.broker.remote.backup.MetadataSeries;
-import io.lograft.broker.remote.backup.RestorePoints;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.NewestBackup;
 import io.lograft.broker.remote.format.RestorePoint;
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.broker.remote.format.SchemasBackup;
 import io.lograft.broker.remote.legacy.SavedProgress;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataBackup;
@@ -110,7 +110,7 @@ record ClusterBackup(
             if (source.isEmpty()
                     || found.content().isPresent()
                     || !found.notes().isEmpty()
-                    || !RestorePoints.areTakenIn(image)) {
+                    || !image.supports(Feature.RESTORE_POINTS)) {
                 return own;
             }
             return metadataOf(bucket, source.get())
@@ -122,7 +122,7 @@ record ClusterBackup(
 
     /** Restored metadata may have an older version again. The cluster's restore points are outdated then. */
     static CompletableFuture<NewestBackup<RestorePoint>> pointOf(BucketReader bucket, ClusterImage image) {
-        return !RestorePoints.areTakenIn(image)
+        return !image.supports(Feature.RESTORE_POINTS)
                 ? CompletableFuture.completedFuture(new NewestBackup<>(Optional.empty(), 0, List.of()))
                 : NewestBackup.in(bucket.store(), BackupKeys.POINTS.prefix(image.clusterId()), RestorePoint::decode);
     }

@@ -4,6 +4,7 @@ import io.lograft.access.AccessEntry;
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.broker.remote.format.SchemasBackup;
 import io.lograft.metadata.codec.CommandParts;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
@@ -111,7 +112,7 @@ final class ClusterRestoreSteps {
         while (due.isEmpty()) {
             phase = switch (phase) {
                 case NUMBER -> {
-                    if (OffsetJumps.arePossibleIn(image)) {
+                    if (image.supports(Feature.OFFSET_JUMPS)) {
                         due.add(new Step.ClaimNumber(backup.lastKnownRestore()));
                     }
                     yield Phase.BEGIN;

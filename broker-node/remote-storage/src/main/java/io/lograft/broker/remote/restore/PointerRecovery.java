@@ -3,9 +3,9 @@ package io.lograft.broker.remote.restore;
 import io.lograft.broker.log.config.TierConfig;
 import io.lograft.broker.remote.format.RemoteKeys;
 import io.lograft.broker.remote.store.ObjectStore;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.control.RestoreRules;
 import io.lograft.metadata.image.ClusterImage;
@@ -45,11 +45,11 @@ public record PointerRecovery(ClusterImage image, int movedCount, List<String> n
                 (id, keys) -> StoredManifests.among(bucket, keys).thenApply(found -> checked(old, id, keys, found))));
         List<StoredLog> found = logs.stream().flatMap(Optional::stream).toList();
         // The cluster was upgraded after the backup, or it could not have uploaded.
-        ClusterImage upgraded = found.isEmpty() || old.metadataVersion() >= MetadataVersion.KAFKA_PARITY
+        ClusterImage upgraded = found.isEmpty() || old.supports(Feature.REMOTE_STORAGE)
                 ? old
                 : old.apply(
                         old.index() + 1,
-                        List.of(new MetadataRecord.ClusterRecord(old.clusterId(), MetadataVersion.KAFKA_PARITY)));
+                        List.of(new MetadataRecord.ClusterRecord(old.clusterId(), Feature.REMOTE_STORAGE.version())));
         Set<String> notes = new TreeSet<>();
         return withPointers(LaterTopics.addTo(upgraded, found, notes::add), found, notes);
     }

@@ -6,10 +6,10 @@ import io.lograft.access.Quota;
 import io.lograft.access.StoredPassword;
 import io.lograft.broker.remote.format.SchemasBackup;
 import io.lograft.broker.validation.SchemaRules;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.RemoteExtent;
-import io.lograft.metadata.control.OffsetJumps;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.placement.TopicPlacement;
@@ -57,7 +57,7 @@ final class RestoreReport {
                 .addAllNotes(ofMissingSchemas(backup).stream().toList())
                 .addAllNotes(plan.notes())
                 .addAllNotes(offsets.notes());
-        if (!OffsetJumps.arePossibleIn(image)) {
+        if (!image.supports(Feature.OFFSET_JUMPS)) {
             report.addNotes("at this cluster's metadata version, lost offsets and schema ids are used again;"
                     + " run \"lograft metadata upgrade\" before the restore to make them jump");
         }

@@ -1,13 +1,13 @@
 package io.lograft.broker.remote.restore;
 
 import io.lograft.broker.concurrent.GracePeriod;
-import io.lograft.broker.remote.backup.RestorePoints;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.Downloads;
 import io.lograft.broker.remote.format.LeaseKey;
 import io.lograft.broker.remote.format.RemoteKeys;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.store.ObjectStore;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.RemoteExtent;
@@ -98,7 +98,8 @@ public final class TakenOverKeys {
                         .map(MetadataBackup::image)
                         .filter(saved -> !saved.remote().takenOver().isEmpty())
                         .map(saved -> ClusterBackup.pointOf(context.bucket(), saved)
-                                .thenApply(point -> point.content().isPresent() || !RestorePoints.areTakenIn(saved)))
+                                .thenApply(point ->
+                                        point.content().isPresent() || !saved.supports(Feature.RESTORE_POINTS)))
                         .orElseGet(() -> CompletableFuture.completedFuture(false)));
     }
 

@@ -2,10 +2,10 @@ package io.lograft.broker.remote.restore;
 
 import io.lograft.broker.remote.legacy.LostOutput;
 import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommand.AdvanceDeletedTopic;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.control.RestoreRules;
 import io.lograft.metadata.control.TopicRules;
@@ -47,7 +47,7 @@ public record TopicRestore(RestoreContext context) {
                     chosen,
                     context.random().getAsLong(),
                     newName.equals(name) ? "" : newName,
-                    before.metadataVersion() < MetadataVersion.STORED_PROCEDURES
+                    !before.supports(Feature.RESTORE_EPOCHS)
                             ? 0
                             : context.clock().wallMs());
             return context.accepted(context.quorum().apply(new MetadataCommand.RestoreFromStorage(step)))
@@ -81,7 +81,7 @@ public record TopicRestore(RestoreContext context) {
                 .setTopic(RestoreReport.ofTopic(
                                 RestoreRules.shapeOf(topic), image.remote().logs(id))
                         .setReplicationFactor(topic.replicationFactor()));
-        if (image.metadataVersion() >= MetadataVersion.BROKER_HEALTH && topic.restoredMs() == 0) {
+        if (image.supports(Feature.SEALED_TOPICS) && topic.restoredMs() == 0) {
             return CompletableFuture.completedFuture(report.setIsComplete(true).build());
         }
         CompletableFuture<RestoreTopicResponse> writers =

@@ -16,8 +16,8 @@ import io.lograft.broker.remote.format.SchemasBackup;
 import io.lograft.broker.remote.legacy.ShardBackups;
 import io.lograft.broker.remote.store.StoreCalls;
 import io.lograft.broker.remote.store.ThreadedStoreCalls;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import java.util.List;
@@ -119,7 +119,7 @@ final class RestoreRig {
                                                 broker.image().clusterId(),
                                                 Math.min(
                                                         broker.image().metadataVersion(),
-                                                        MetadataVersion.STORED_PROCEDURES))
+                                                        Feature.OUTPUT_TOPICS.version()))
                                         : record)
                                 .toList());
         BackupContext context = new BackupContext(SELF, older, calls(broker), broker.loop(), Runnable::run);

@@ -8,6 +8,7 @@ import io.lograft.broker.service.RuntimeChanges;
 import io.lograft.broker.service.TopicChanges;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
@@ -228,7 +229,7 @@ final class PolicyGuardTest {
 
     @Test
     void aPolicyIsForAllBrokersAndWaitsForTheUpgrade() {
-        FuzzedMetadata older = worldAt(MetadataVersion.STORED_PROCEDURES);
+        FuzzedMetadata older = worldAt(Feature.TOPIC_POLICIES.version() - 1);
         CommandSubmitter toOlder = older::submit;
 
         assertThat(change(controller, SettingsOwner.broker(new BrokerId(1)), "topic.policy.replicas.min", "2")

@@ -1,0 +1,98 @@
+package io.lograft.metadata.command;
+
+/**
+ * A feature that a cluster may use only from a {@link MetadataVersion} on, because older brokers cannot take part in it
+ * or cannot read what it stores. Code asks for the feature, and never compares version numbers:
+ *
+ * <pre>{@code
+ * if (image.supports(Feature.RESTORE_POINTS)) { ... }
+ * }</pre>
+ *
+ * <p>The version of a released feature never changes, because every voter must replay the metadata log alike.
+ */
+public enum Feature {
+    FORGET_BROKER(2, "`broker forget`"),
+    KAFKA_ADDRESSES(2, "listeners for Kafka clients in the metadata"),
+    KAFKA_IMPORT(2, "`kafka import`"),
+    REPLICA_ASSIGNMENTS(2, "new partitions with chosen replicas"),
+    DYNAMIC_SETTINGS(2, "settings changed at run time"),
+    SEQUENCE_GAPS(2, "full batches for named producers whose sequences have gaps"),
+
+    RACKS_AND_LOGGING(3, "racks, logging changed at run time"),
+    TOPIC_GROWTH(3, "missing replicas added later, the times at which partitions were added"),
+
+    /** Includes the user for whom a subscription's pattern is matched, in the groups' log. */
+    ACCESS_CONTROL(4, "users, ACLs and quotas"),
+
+    /** Includes {@code __transaction_state}, markers, and pending offsets in the groups' log. */
+    TRANSACTIONS(5, "transactions"),
+    /** Includes {@code __share_group_state}, the settings of queues, and share groups in the groups' log. */
+    QUEUES(5, "queues"),
+    MIRRORS(5, "mirrors"),
+    REMOTE_STORAGE(5, "tiered storage and backups"),
+    GROUP_MIGRATION(5, "changing a running group's protocol"),
+    EXTENDED_OFFSET_COMMITS(5, "negative offsets, retention times in commits"),
+    /**
+     * Includes {@code read.only}, an empty cleanup policy, a group's heartbeat interval, the topic defaults of a
+     * running broker, and the roles, listener names and {@code delete.topic.enable} that brokers announce.
+     */
+    EXTENDED_SETTINGS(5, "Kafka's further topic settings, controller-only nodes"),
+    BATCHED_TOPIC_CHANGES(5, "changes of many topics in one step"),
+    /** Includes the ACLs that reserve the names of producers by prefix. */
+    PRODUCER_NAMES_BY_USER(5, "named producers' sequences by user"),
+    CERTIFICATE_SUBJECTS(5, "whole certificate subjects as user names"),
+
+    /** Includes {@code __schemas}, ACLs on subjects, and the registry of a mirror's source. */
+    SCHEMAS(6, "the schema registry and validation"),
+    /** Includes the settings of balancing, the reasons of reassignments, and pinned partitions. */
+    HEALING(6, "healing"),
+    COPY_THROTTLE(6, "the limit on copies"),
+    JOURNAL(6, "the journal"),
+    /** A restored topic stores its new name and its leader epoch, and committed offsets store their leader epochs. */
+    RESTORE_EPOCHS(6, "`topic restore --as`"),
+    OUTPUT_TOPICS(6, "backups that know a group's output topics"),
+    MIRROR_PROGRESS(6, "undoing an interrupted promotion or failover"),
+    BROKER_REDRIVES(6, "redrives by the brokers and of chosen dead letters"),
+    WHOLE_QUEUE_DELETION(6, "deleting a queue's state in restored topics"),
+    DELIVERY_TIME_FORMATS(6, "more forms of `lograft-deliver-at`"),
+
+    BROKER_HEALTH(7, "verdicts on sick brokers"),
+    UNDRAIN(7, "`broker undrain`"),
+    LENT_VOTES(7, "lent votes"),
+    TOPIC_POLICIES(7, "topic policies"),
+    REASSIGNMENT_RETHROTTLE(7, "changed rates for running reassignments"),
+    RESTORE_POINTS(7, "restore points"),
+    BUCKET_LEASE(7, "the lease on the bucket"),
+    SEALED_TOPICS(7, "the last upload of deleted topics"),
+    OFFSET_JUMPS(7, "offsets that jump after a restore or failover"),
+    RENAMED_EPOCHS(7, "new producer sequences after `topic restore --as`"),
+    REPLICA_ADOPTION(7, "moved replicas that `metadata restore` adopts"),
+    STANDBY_MIRRORS(7, "mirrored queues, users and ACL changes"),
+    DEAD_LETTERS_ON_EXPIRY(7, "dead letters for records that retention deletes"),
+    DEAD_LETTER_PRINCIPAL(7, "dead letters written with their chooser's ACLs"),
+    SCRUB(7, "the scrub"),
+
+    SUBNET_ACLS(8, "new ACLs for subnets");
+
+    private final int version;
+    private final String description;
+
+    Feature(int version, String description) {
+        this.version = version;
+        this.description = description;
+    }
+
+    /** Returns the first metadata version that has this feature. */
+    public int version() {
+        return version;
+    }
+
+    /** Returns the Markdown text that lists this feature in the manual's table of versions. */
+    public String description() {
+        return description;
+    }
+
+    public boolean isSupportedAt(int metadataVersion) {
+        return metadataVersion >= version;
+    }
+}
