@@ -1,70 +1,133 @@
 package io.lograft.broker.replica;
 
+import io.lograft.broker.invariant.Check;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
-import java.util.Arrays;
 import java.util.List;
 
 /**
- * The leader's account of one follower in the present epoch. Owned by: partition loop.
+ * The leader's view of one follower in the current leader epoch: its state, and what it has acknowledged.
+ * {@link FollowerSendState} tracks what was sent to it, and {@link FollowerLagTracker} whether it keeps up.
  *
  * <pre>
- *   absent ──Follow──▶ following (position unknown) ──first ack──▶ following (position known)
- *     ▲                    │  ▲ Follow with a greater number           │
- *     └── stream closed, unfollowed, misbehaved, registered again ─────┘
+ * state         when                                                  then
+ * DISCONNECTED  the leader accepts a Follow request                   TRUNCATING
+ * TRUNCATING    the first acknowledgement arrives                     REPLICATING
+ * any           the stream closes, the follower unfollows, is         DISCONNECTED
+ *               refused, registers again, or sends a newer Follow
  * </pre>
  *
- * A position counts for the high watermark only once it was acknowledged under the newest Follow, that is after the
- * follower truncated. When a stream breaks, the position stays: what was acknowledged in this epoch is there still.
+ * <p>Owned by: partition loop.
  */
 final class FollowerProgress {
     static final long UNKNOWN = -1;
-    private static final long NO_STREAM = -1;
+
+    private enum State {
+        /** Nothing is sent. The last acknowledgement still counts, because the follower still has those records. */
+        DISCONNECTED,
+        /** Batches are sent, but the follower's offsets are unknown until it confirms that it has truncated its log. */
+        TRUNCATING,
+        /** Batches are sent, and the acknowledged offsets count for the high watermark. */
+        REPLICATING
+    }
+
+    /** An accepted Follow request. Later messages carry its stream id and number, so stale ones can be ignored. */
+    private record Session(long streamId, StreamKind kind, long number) {
+        static final Session NONE = new Session(UNKNOWN, StreamKind.CATCH_UP, UNKNOWN);
+    }
+
+    /** The state of the follower's log, as it has acknowledged it. */
+    private record Acknowledged(
+            long logEndOffset, long flushedOffset, boolean osMode, long recordedLogStart, ReaderState readers) {
+        static final Acknowledged NONE = new Acknowledged(UNKNOWN, UNKNOWN, false, UNKNOWN, ReaderState.REFUSED);
+    }
+
     /**
-     * A new high watermark waits at least so long after the last message for a batch to travel with, unless consumers wait
-     * for it. It waits until a multiple of this time, so that the high watermarks of all partitions share a message.
+     * Which tombstones and transaction markers a follower can do without. The bounds are fixed for a session.
+     *
+     * @param tombstonesNeededFrom the follower has no record that a tombstone below this offset deletes
+     * @param goneBelowAtFollow compaction had removed the tombstones and markers below this offset before the session
      */
-    static final long MARKS_PAUSE_MS = 20;
+    record CompactionBounds(long tombstonesNeededFrom, long goneBelowAtFollow) {}
 
     private final BrokerId id;
-    private final SendWindow window = new SendWindow();
+    private final FollowerSendState sendState = new FollowerSendState();
+    private final FollowerLagTracker lag;
+    private State state = State.DISCONNECTED;
     private long brokerEpoch;
-    private long streamId = NO_STREAM;
-    private StreamKind kind = StreamKind.CATCH_UP;
-    private long number = UNKNOWN;
 
-    // As the follower has last acknowledged.
-    private long logEndOffset = UNKNOWN;
-    private long flushedOffset = UNKNOWN;
-    private boolean osMode;
-    private long recordedLogStart = UNKNOWN;
-    private ReaderState readers = ReaderState.REFUSED;
+    /** The newest session, even if it has ended. Invariant: its number only rises within a broker epoch. */
+    private Session session = Session.NONE;
 
-    // As pushed to the follower; "sending" until the shell has confirmed it.
-    private long sentOffset;
-    private long tombstonesNeededFrom;
-    private long goneBelowAtFollow;
-    private boolean sendPending;
-    private boolean streamWritable;
-    private long sendingHighWatermark = UNKNOWN;
-    private long sendingLogStart = UNKNOWN;
-    private long sentHighWatermark = UNKNOWN;
-    private long sentLogStart = UNKNOWN;
-    private long lastSentMs;
+    /** Invariants: {@code flushedOffset <= logEndOffset <= sentOffset}, and the log end never falls in a session. */
+    private Acknowledged acknowledged = Acknowledged.NONE;
 
-    // Lag: a follower that reaches an earlier log end of the leader was caught up as of that time.
-    private boolean caughtUp;
-    private long lastCaughtUpMs;
-    private long streamlessSinceMs;
-    private long awaitedLeaderEndOffset = Long.MAX_VALUE;
-    private long awaitedSinceMs;
+    private CompactionBounds compaction = new CompactionBounds(0, 0);
 
     FollowerProgress(BrokerId id, long brokerEpoch, long nowMs) {
         this.id = id;
         this.brokerEpoch = brokerEpoch;
-        this.lastCaughtUpMs = nowMs;
-        this.streamlessSinceMs = nowMs;
+        this.lag = new FollowerLagTracker(nowMs);
     }
+
+    // ---- transitions
+
+    /** Starts a session for an accepted Follow request. Sending continues at {@code startOffset}. */
+    void follow(ReplicaEvent.FollowReceived request, long startOffset, CompactionBounds bounds) {
+        Check.transition(state == State.DISCONNECTED, state, State.TRUNCATING, "a follower");
+        Check.that(request.number() > session.number(), "the leader accepts a stale Follow request");
+        state = State.TRUNCATING;
+        session = new Session(request.streamId(), request.kind(), request.number());
+        acknowledged = Acknowledged.NONE;
+        compaction = bounds;
+        sendState.restartAt(startOffset);
+    }
+
+    /** Returns whether an acknowledgement keeps the invariants. The leader must refuse the follower otherwise. */
+    boolean isPlausible(ReplicaEvent.FollowerAcked ack) {
+        return ack.logEndOffset() <= sentOffset()
+                && ack.logEndOffset() >= acknowledged.logEndOffset()
+                && ack.flushedOffset() <= ack.logEndOffset();
+    }
+
+    /** Records a {@linkplain #isPlausible plausible} acknowledgement of the current session. */
+    void acknowledged(ReplicaEvent.FollowerAcked ack) {
+        Check.transition(isFollowing(), state, State.REPLICATING, "a follower");
+        Check.that(isPlausible(ack), "the leader counts an impossible acknowledgement");
+        if (hasConsumers() && ack.readers() == ReaderState.REFUSED) {
+            // Its read lease may have expired, and on an idle partition no other message would renew it.
+            sendState.resendHighWatermark();
+        }
+        state = State.REPLICATING;
+        acknowledged = new Acknowledged(
+                ack.logEndOffset(), ack.flushedOffset(), ack.osMode(), ack.recordedLogStart(), ack.readers());
+        sendState.acknowledged(ack.logEndOffset());
+    }
+
+    /** Ends the current session, if there is one. */
+    void disconnect(long nowMs) {
+        if (isFollowing()) {
+            state = State.DISCONNECTED;
+            lag.disconnected(nowMs);
+        }
+    }
+
+    /** Ends the session with an error. The follower sends a new Follow request after a backoff. */
+    void refuse(long nowMs, ErrorCode code, String message, List<ReplicaEffect> effects) {
+        Check.that(isFollowing(), "the leader refuses a follower that has no session");
+        effects.add(new ReplicaEffect.RefuseFollow(id, streamId(), number(), code, message));
+        disconnect(nowMs);
+    }
+
+    /** Discards all acknowledgements, because the follower's broker has registered again and may have lost records. */
+    void reset(long newBrokerEpoch, long nowMs) {
+        disconnect(nowMs);
+        brokerEpoch = newBrokerEpoch;
+        session = Session.NONE;
+        acknowledged = Acknowledged.NONE;
+    }
+
+    // ---- the session
 
     BrokerId id() {
         return id;
@@ -75,313 +138,102 @@ final class FollowerProgress {
     }
 
     long streamId() {
-        return streamId;
+        return session.streamId();
     }
 
     long number() {
-        return number;
-    }
-
-    long sentOffset() {
-        return sentOffset;
+        return session.number();
     }
 
     boolean isFollowing() {
-        return streamId != NO_STREAM;
-    }
-
-    /** True where it follows on the stream for replicas in sync, and has acknowledged something. */
-    boolean isFollowingInSync() {
-        return isFollowing() && kind == StreamKind.IN_SYNC && logEndOffset != UNKNOWN;
+        return state != State.DISCONNECTED;
     }
 
     boolean isFollowingOn(long stream, long followNumber) {
-        return isFollowing() && streamId == stream && number == followNumber;
+        return isFollowing() && streamId() == stream && number() == followNumber;
     }
 
-    /** The follower's broker has registered again, which voids its earlier acknowledgements. */
-    void reset(long newBrokerEpoch, long nowMs) {
-        leave(nowMs);
-        brokerEpoch = newBrokerEpoch;
-        number = UNKNOWN;
-        logEndOffset = UNKNOWN;
-        flushedOffset = UNKNOWN;
-        recordedLogStart = UNKNOWN;
+    /** Returns whether the follower replicates on the stream for in-sync replicas, as it must to join the ISR. */
+    boolean isFollowingInSync() {
+        return state == State.REPLICATING && session.kind() == StreamKind.IN_SYNC;
     }
 
-    /** A Follow was accepted; the follower goes on at {@code startOffset}. */
-    void follow(ReplicaEvent.FollowReceived request, long startOffset) {
-        streamId = request.streamId();
-        kind = request.kind();
-        number = request.number();
-        logEndOffset = UNKNOWN;
-        flushedOffset = UNKNOWN;
-        recordedLogStart = UNKNOWN;
-        readers = ReaderState.REFUSED;
-        caughtUp = false;
-        sentOffset = startOffset;
-        sendPending = false;
-        streamWritable = true;
-        sentHighWatermark = UNKNOWN;
-        sentLogStart = UNKNOWN;
-        awaitedLeaderEndOffset = Long.MAX_VALUE;
-        window.clear();
-    }
+    // ---- acknowledged offsets
 
-    /** The follower is no longer there. */
-    void leave(long nowMs) {
-        if (isFollowing()) {
-            streamId = NO_STREAM;
-            streamlessSinceMs = nowMs;
-        }
-        if (caughtUp) {
-            caughtUp = false;
-            lastCaughtUpMs = nowMs;
-        }
-    }
-
-    /** Ends the following; the follower is told, and asks again after a pause. */
-    void refuse(long nowMs, ErrorCode code, String message, List<ReplicaEffect> effects) {
-        effects.add(new ReplicaEffect.RefuseFollow(id, streamId, number, code, message));
-        leave(nowMs);
-    }
-
-    // ---- what it has
-
-    /** True where the acknowledgement can be true: neither beyond what was sent nor behind what was said before. */
-    boolean isPlausible(ReplicaEvent.FollowerAcked ack) {
-        return ack.logEndOffset() <= sentOffset
-                && ack.logEndOffset() >= logEndOffset
-                && ack.flushedOffset() <= ack.logEndOffset();
-    }
-
-    void acknowledged(ReplicaEvent.FollowerAcked ack) {
-        logEndOffset = ack.logEndOffset();
-        flushedOffset = ack.flushedOffset();
-        osMode = ack.osMode();
-        recordedLogStart = ack.recordedLogStart();
-        window.acknowledged(logEndOffset);
-        if (readers == ReaderState.PRESENT && ack.readers() == ReaderState.REFUSED) {
-            // Its lease may have expired, and on a quiet partition no other message would renew it.
-            sentHighWatermark = UNKNOWN;
-        }
-        readers = ack.readers();
-    }
-
-    boolean servesReaders() {
-        return isFollowing() && readers != ReaderState.REFUSED;
-    }
-
-    /** How far it counts, see {@link HighWatermark#position}; {@link #UNKNOWN} before its first acknowledgement. */
+    /** Returns the offset that counts for the high watermark (see {@link HighWatermark#position}), or UNKNOWN. */
     long position(boolean osTopic) {
-        return HighWatermark.position(logEndOffset, flushedOffset, osTopic && osMode);
+        return HighWatermark.position(
+                acknowledged.logEndOffset(), acknowledged.flushedOffset(), osTopic && acknowledged.osMode());
     }
 
-    /** Where its log starts for good; {@link #UNKNOWN} before its first acknowledgement. */
+    /** Returns the log start offset that the follower has stored durably, or {@link #UNKNOWN}. */
     long recordedLogStart() {
-        return recordedLogStart;
+        return acknowledged.recordedLogStart();
     }
 
     boolean isHolding(long offset) {
-        return logEndOffset >= offset;
+        return acknowledged.logEndOffset() >= offset;
     }
 
     boolean isFlushedTo(long offset) {
-        return flushedOffset >= offset;
+        return acknowledged.flushedOffset() >= offset;
     }
 
-    // ---- whether it keeps up
-
-    /** Notes how its position compares to the leader's log end. */
-    void observe(long position, long leaderEndOffset, long nowMs) {
-        if (position >= leaderEndOffset) {
-            caughtUp = true;
-            lastCaughtUpMs = nowMs;
-            return;
-        }
-        caughtUp = false;
-        if (position >= awaitedLeaderEndOffset) {
-            // It has all that the leader had when the mark was set, so it was caught up as of then.
-            lastCaughtUpMs = Math.max(lastCaughtUpMs, awaitedSinceMs);
-            awaitedLeaderEndOffset = leaderEndOffset;
-            awaitedSinceMs = nowMs;
-        } else if (awaitedLeaderEndOffset == Long.MAX_VALUE) {
-            awaitedLeaderEndOffset = leaderEndOffset;
-            awaitedSinceMs = nowMs;
-        }
+    boolean servesReaders() {
+        return state == State.REPLICATING && acknowledged.readers() != ReaderState.REFUSED;
     }
 
-    /**
-     * The leader is about to append: the lag of a caught-up follower counts from now, as does every follower's at the
-     * first record.
-     */
-    void leaderAppends(long leaderEndOffset, long nowMs) {
-        if (leaderEndOffset == 0) {
-            lastCaughtUpMs = nowMs;
-            streamlessSinceMs = nowMs;
-        }
-        if (caughtUp) {
-            caughtUp = false;
-            lastCaughtUpMs = nowMs;
-            awaitedLeaderEndOffset = leaderEndOffset;
-            awaitedSinceMs = nowMs;
-        }
+    private boolean hasConsumers() {
+        return acknowledged.readers() == ReaderState.PRESENT;
     }
 
-    /**
-     * It is in the in-sync set from now on, as it has all that is committed. Its position may be less than the log end,
-     * and the last time that it had all of that may be long ago, from before it was away.
-     */
-    void joined(long nowMs) {
-        lastCaughtUpMs = Math.max(lastCaughtUpMs, nowMs);
+    // ---- lag
+
+    FollowerLagTracker lag() {
+        return lag;
     }
 
-    /** When it counts as lagging unless it catches up before; Long.MAX_VALUE while it has everything. */
+    /** Returns when the follower must leave the ISR unless it catches up, or Long.MAX_VALUE while it is caught up. */
     long lagDeadlineMs(ReplicaSettings settings) {
-        if (!isFollowing()) {
-            return streamlessSinceMs + settings.streamlessTimeMaxMs();
-        }
-        return caughtUp ? Long.MAX_VALUE : lastCaughtUpMs + settings.lagTimeMaxMs();
-    }
-
-    // ---- tombstones
-
-    /** The follower has no record that a tombstone below this offset deletes. */
-    void needsTombstonesFrom(long offset) {
-        tombstonesNeededFrom = offset;
-    }
-
-    /** Tombstones and markers below this offset were gone already when it began to follow. */
-    void beganWithGoneBelow(long offset) {
-        goneBelowAtFollow = offset;
-    }
-
-    /**
-     * True if it may have a batch whose marker was removed since. Unlike a tombstone, a marker is needed even for a
-     * batch from the compacted part: without it the transaction stays open.
-     */
-    boolean mayMissMarker(long markersGoneBelow) {
-        return sentOffset < markersGoneBelow && goneBelowAtFollow < markersGoneBelow;
-    }
-
-    /** True where tombstones that it would have to get are gone. */
-    boolean isPassedBy(long tombstonesGoneBelow) {
-        return sentOffset < tombstonesGoneBelow && tombstonesNeededFrom < tombstonesGoneBelow;
+        return isFollowing() ? lag.catchUpDeadlineMs(settings) : lag.reconnectDeadlineMs(settings);
     }
 
     // ---- sending
 
-    void streamReady() {
-        streamWritable = true;
+    FollowerSendState sendState() {
+        return sendState;
+    }
+
+    long sentOffset() {
+        return sendState.sentOffset();
     }
 
     boolean isReadyToSend() {
-        return isFollowing() && !sendPending && streamWritable;
+        return isFollowing() && sendState.isReady();
     }
 
-    /** How many bytes may be sent now; the window counts as open while nothing is in flight. */
-    long windowRoom(ReplicaSettings settings) {
-        return settings.windowBytes() - window.bytesInFlight();
+    /** Returns whether the high watermark or the log start offset must be sent now, even without a batch. */
+    boolean needsOffsetUpdate(long highWatermark, long logStart, ReplicaSettings settings, long nowMs) {
+        return !sendState.hasSentLogStart(logStart) || nowMs >= highWatermarkDueMs(highWatermark, settings);
     }
 
-    boolean needsMarks(long highWatermark, long logStart, ReplicaSettings settings, long nowMs) {
-        return sentLogStart != logStart || nowMs >= highWatermarkDueMs(highWatermark, settings);
-    }
-
-    /**
-     * The time at which the high watermark needs a message of its own; Long.MAX_VALUE for never. A follower with
-     * consumers also gets an unchanged one regularly, which renews its {@link ReadLease}.
-     */
+    /** Returns when the high watermark needs a message of its own, or Long.MAX_VALUE for never. */
     long highWatermarkDueMs(long highWatermark, ReplicaSettings settings) {
-        if (readers == ReaderState.PRESENT) {
-            return sentHighWatermark == highWatermark
-                    ? lastSentMs + Math.max(1, settings.lagTimeMaxMs() / ReadLease.RENEWALS)
-                    : lastSentMs;
-        }
-        return sentHighWatermark == highWatermark
-                ? Long.MAX_VALUE
-                : (Math.ceilDiv(lastSentMs, MARKS_PAUSE_MS) + 1) * MARKS_PAUSE_MS;
+        return hasConsumers()
+                ? sendState.eagerUpdateDueMs(highWatermark, settings)
+                : sendState.lazyUpdateDueMs(highWatermark);
     }
 
-    void sending(long highWatermark, long logStart, long nowMs) {
-        lastSentMs = nowMs;
-        sendPending = true;
-        sendingHighWatermark = highWatermark;
-        sendingLogStart = logStart;
-    }
-
-    void sent(long nextOffset, int bytes, boolean writable) {
-        sendPending = false;
-        streamWritable = writable;
-        if (bytes > 0) {
-            window.sent(nextOffset, bytes);
-            sentOffset = nextOffset;
-        }
-        if (bytes > 0 || writable) {
-            sentHighWatermark = sendingHighWatermark;
-            sentLogStart = sendingLogStart;
-        }
-    }
-
-    /** The batches that were sent to a follower and are not acknowledged yet: a ring of end offsets with sizes. */
-    private static final class SendWindow {
-        private long[] endOffsets = new long[16];
-        private int[] sizes = new int[16];
-        private int head;
-        private int count;
-        private long bytesInFlight;
-
-        void clear() {
-            head = 0;
-            count = 0;
-            bytesInFlight = 0;
-        }
-
-        long bytesInFlight() {
-            return bytesInFlight;
-        }
-
-        void sent(long endOffset, int bytes) {
-            if (count == endOffsets.length) {
-                grow();
-            }
-            int slot = (head + count) & (endOffsets.length - 1);
-            endOffsets[slot] = endOffset;
-            sizes[slot] = bytes;
-            count++;
-            bytesInFlight += bytes;
-        }
-
-        void acknowledged(long logEndOffset) {
-            while (count > 0 && endOffsets[head] <= logEndOffset) {
-                bytesInFlight -= sizes[head];
-                head = (head + 1) & (endOffsets.length - 1);
-                count--;
-            }
-        }
-
-        private void grow() {
-            int capacity = endOffsets.length;
-            long[] longerOffsets = Arrays.copyOf(endOffsets, capacity * 2);
-            int[] longerSizes = Arrays.copyOf(sizes, capacity * 2);
-            // Entries that had wrapped around go behind the old end, so that the ring is in one piece again.
-            System.arraycopy(endOffsets, 0, longerOffsets, capacity, head);
-            System.arraycopy(sizes, 0, longerSizes, capacity, head);
-            endOffsets = longerOffsets;
-            sizes = longerSizes;
-        }
+    /** Returns whether compaction may have removed a tombstone that the follower still needs. */
+    boolean mayMissTombstone(long tombstonesGoneBelow) {
+        return sentOffset() < tombstonesGoneBelow && compaction.tombstonesNeededFrom() < tombstonesGoneBelow;
     }
 
     /**
-     * The least log start that the leader itself and all that count have recorded; {@code counted} has a bit for each.
+     * Returns whether the follower may have a batch whose transaction marker was removed during this session. Unlike a
+     * tombstone, a marker is needed even for a batch from the compacted part: without it the transaction stays open.
      */
-    static long leastRecorded(long own, FollowerProgress[] followers, long counted) {
-        long least = own;
-        for (int i = 0; i < followers.length; i++) {
-            if (followers[i] != null && (counted & (1L << i)) != 0) {
-                least = Math.min(least, followers[i].recordedLogStart());
-            }
-        }
-        return least;
+    boolean mayMissMarker(long markersGoneBelow) {
+        return sentOffset() < markersGoneBelow && compaction.goneBelowAtFollow() < markersGoneBelow;
     }
 }

@@ -38,7 +38,7 @@ final class Followers {
                     known.reset(member.brokerEpoch(), nowMs);
                 }
                 if (member.inSync() && !isInSync(configuration, member.id())) {
-                    known.joined(nowMs);
+                    known.lag().joinedIsr(nowMs);
                 }
             }
         }
@@ -119,6 +119,17 @@ final class Followers {
         for (int i = 0; i < followers.length; i++) {
             if (followers[i] != null && (counted & (1L << i)) != 0) {
                 least = Math.min(least, position(followers[i]));
+            }
+        }
+        return least;
+    }
+
+    /** Returns the lowest log start offset that the leader and the followers in this bit set have stored. */
+    long leastRecordedLogStart(long counted) {
+        long least = log.recordedLogStartOffset();
+        for (int i = 0; i < followers.length; i++) {
+            if (followers[i] != null && (counted & (1L << i)) != 0) {
+                least = Math.min(least, followers[i].recordedLogStart());
             }
         }
         return least;

@@ -95,8 +95,7 @@ final class LeaderRole {
         if (logStart.isAwaited()) {
             // Below the minimum a replica outside the set may lead next, which need not have heard of it.
             if (configuration.isrSize() >= configuration.minimum()) {
-                long own = log.recordedLogStartOffset();
-                logStart.recorded(FollowerProgress.leastRecorded(own, followers.all(), isr.counted()), effects);
+                logStart.recorded(followers.leastRecordedLogStart(isr.counted()), effects);
             }
             logStart.expire(nowMs, effects);
         }
@@ -136,12 +135,11 @@ final class LeaderRole {
         if (!agreement.startOver()) {
             logStart.inherit(event.logStartOffset());
         }
-        follower.leave(nowMs);
-        follower.follow(event, agreement.offset());
         // A follower that starts over gets no record whose tombstone an earlier compaction has applied.
-        follower.needsTombstonesFrom(
-                agreement.startOver() ? Math.max(gone, log.compactedBelow()) : Math.min(gone, completeBelow));
-        follower.beganWithGoneBelow(gone);
+        long tombstonesNeededFrom =
+                agreement.startOver() ? Math.max(gone, log.compactedBelow()) : Math.min(gone, completeBelow);
+        follower.disconnect(nowMs);
+        follower.follow(event, agreement.offset(), new FollowerProgress.CompactionBounds(tombstonesNeededFrom, gone));
         effects.add(new ReplicaEffect.SendFollowing(
                 event.follower(),
                 event.streamId(),
@@ -183,27 +181,27 @@ final class LeaderRole {
             return;
         }
         follower.acknowledged(event);
-        follower.observe(followers.position(follower), log.logEndOffset(), nowMs);
+        follower.lag().acknowledged(followers.position(follower), log.logEndOffset(), nowMs);
     }
 
     void unfollowed(ReplicaEvent.UnfollowReceived event, long nowMs) {
         FollowerProgress follower = followers.find(event.follower());
         if (follower != null && follower.isFollowingOn(event.streamId(), event.number())) {
-            follower.leave(nowMs);
+            follower.disconnect(nowMs);
         }
     }
 
     void streamClosed(ReplicaEvent.FollowerStreamClosed event, long nowMs) {
         FollowerProgress follower = followers.find(event.follower());
         if (follower != null && follower.isFollowing() && follower.streamId() == event.streamId()) {
-            follower.leave(nowMs);
+            follower.disconnect(nowMs);
         }
     }
 
     void streamReady(ReplicaEvent.FollowerStreamReady event) {
         FollowerProgress follower = followers.find(event.follower());
         if (follower != null && follower.isFollowing() && follower.streamId() == event.streamId()) {
-            follower.streamReady();
+            follower.sendState().streamReady();
         }
     }
 
@@ -212,7 +210,7 @@ final class LeaderRole {
         if (follower == null || !follower.isFollowingOn(event.streamId(), event.number())) {
             return;
         }
-        follower.sent(event.nextOffset(), event.bytes(), event.streamWritable());
+        follower.sendState().sent(event.nextOffset(), event.bytes(), event.streamWritable());
         if (event.bytes() > 0) {
             push(follower, nowMs, effects);
         }
@@ -271,7 +269,7 @@ final class LeaderRole {
             follower.refuse(nowMs, ErrorCode.OFFSET_OUT_OF_RANGE, "the log starts at " + log.logStartOffset(), effects);
             return;
         }
-        if (follower.isPassedBy(log.tombstonesGoneBelow()) || follower.mayMissMarker(log.markersGoneBelow())) {
+        if (follower.mayMissTombstone(log.tombstonesGoneBelow()) || follower.mayMissMarker(log.markersGoneBelow())) {
             follower.refuse(
                     nowMs,
                     ErrorCode.OFFSET_OUT_OF_RANGE,
@@ -279,13 +277,14 @@ final class LeaderRole {
                     effects);
             return;
         }
-        long room = follower.windowRoom(settings);
+        long room = follower.sendState().freeWindowBytes(settings);
         boolean hasRecords = follower.sentOffset() < log.logEndOffset() && room > 0;
-        boolean hasMarks = follower.needsMarks(highWatermark.offset(), log.logStartOffset(), settings, nowMs);
-        if (!hasRecords && !hasMarks) {
+        boolean hasOffsetUpdate =
+                follower.needsOffsetUpdate(highWatermark.offset(), log.logStartOffset(), settings, nowMs);
+        if (!hasRecords && !hasOffsetUpdate) {
             return;
         }
-        follower.sending(highWatermark.offset(), log.logStartOffset(), nowMs);
+        follower.sendState().sending(highWatermark.offset(), log.logStartOffset(), nowMs);
         effects.add(new ReplicaEffect.AppendTo(
                 follower.id(),
                 follower.streamId(),

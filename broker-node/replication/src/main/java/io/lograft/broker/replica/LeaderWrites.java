@@ -115,7 +115,7 @@ final class LeaderWrites {
         long nextOffset = baseOffset + header.lastOffsetDelta() + 1;
         for (FollowerProgress follower : followers.all()) {
             if (follower != null) {
-                follower.leaderAppends(baseOffset, nowMs);
+                follower.lag().leaderAppends(baseOffset, nowMs);
             }
         }
         handOver.leaderAppends(nowMs);

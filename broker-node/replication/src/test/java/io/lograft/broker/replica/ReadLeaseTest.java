@@ -99,7 +99,7 @@ class ReadLeaseTest {
     void theLeaderAnswersAnExpiredLease() {
         lead(ReaderState.PRESENT, ReaderState.WELCOME);
         ack(2, 0, ReaderState.REFUSED);
-        f.tickAt(f.nowMs + FollowerProgress.MARKS_PAUSE_MS);
+        f.tickAt(f.nowMs + FollowerSendState.HIGH_WATERMARK_LINGER_MS);
 
         assertThat(f.only(ReplicaEffect.AppendTo.class).follower()).isEqualTo(broker(2));
     }
@@ -121,7 +121,7 @@ class ReadLeaseTest {
     private void lead(ReaderState second, ReaderState third) {
         f.leading().follow(2, 1);
         f.follow(3, 1);
-        f.tickAt(f.nowMs + FollowerProgress.MARKS_PAUSE_MS);
+        f.tickAt(f.nowMs + FollowerSendState.HIGH_WATERMARK_LINGER_MS);
         ack(2, 0, second);
         ack(3, 0, third);
         f.effects.clear();
