@@ -1,5 +1,6 @@
 package io.lograft.broker.host.scrub;
 
+import io.lograft.broker.invariant.Check;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import java.util.Comparator;
@@ -10,28 +11,35 @@ import java.util.SequencedMap;
 import java.util.stream.Stream;
 
 /**
- * The scrub of one log directory. A pass walks through its replicas in the order of their ids. A {@link ScrubWalk} that
- * meets trouble leaves the pass, and continues as a repair. The pass and the repairs take turns, so that neither holds
- * up the other. Damage that a reader has met begins a repair too. Pure.
+ * Schedules the scrub of one log directory, which verifies stored batches in the background and repairs damage.
+ *
+ * <p>A pass verifies the replicas in the order of their ids, each with a {@link ScrubWalk}. A walk that finds damage,
+ * or cannot read its replica, leaves the pass and continues as a repair. Damage that a reader reports starts a repair
+ * too. The pass and the repairs alternate, so that neither blocks the other.
+ *
+ * <p>Pure. The shell executes one step at a time, and reports its result before it calls {@link #next} again.
  */
 public final class ScrubCore {
     private final ScrubFacts facts;
     private final long intervalMs;
-    private final long quietUntilMs;
-    /** The one whose turn is next comes first. */
+    private final long firstPassAtMs;
+    /** The running repairs in round-robin order. The first one is next. */
     private final SequencedMap<PartitionId, ScrubWalk> repairs = new LinkedHashMap<>();
 
     private long beganMs;
     private long endedMs;
-    private boolean isTurnOfRepairs;
-    /** Null between passes. */
+    private boolean isRepairNext;
+    /** The walk of the running pass, or null between passes. */
     private ScrubWalk pass;
-    /** The walk of the last step. */
+    /** The walk that returned the last step. */
     private ScrubWalk current;
 
-    /** Only repairs run before {@code quietUntilMs}. */
-    public ScrubCore(ScrubFacts facts, long intervalMs, long quietUntilMs, ScrubProgress stored) {
-        this.quietUntilMs = quietUntilMs;
+    /** The last step, or null once it has a result. Invariant: a step has at most one result, of its own kind. */
+    private ScrubStep pendingStep;
+
+    /** Continues from the stored progress. Only repairs run before {@code firstPassAtMs}. */
+    public ScrubCore(ScrubFacts facts, long intervalMs, long firstPassAtMs, ScrubProgress stored) {
+        this.firstPassAtMs = firstPassAtMs;
         this.facts = facts;
         this.intervalMs = intervalMs;
         beganMs = stored.beganMs();
@@ -40,25 +48,32 @@ public final class ScrubCore {
         stored.repairs().forEach(point -> repairs.put(point.id(), new ScrubWalk(point)));
     }
 
-    /** Empty if there is nothing to do now. */
+    /** Returns the next step, or empty if there is nothing to do now. */
     public Optional<ScrubStep> next(long nowMs, long wallMs) {
-        if (nowMs < quietUntilMs) {
+        Optional<ScrubStep> step = chooseStep(nowMs, wallMs);
+        pendingStep = step.orElse(null);
+        return step;
+    }
+
+    private Optional<ScrubStep> chooseStep(long nowMs, long wallMs) {
+        if (nowMs < firstPassAtMs) {
             return nextRepair(nowMs);
         }
         advancePass(wallMs);
-        Optional<ScrubStep> repair = pass == null || isTurnOfRepairs ? nextRepair(nowMs) : Optional.empty();
-        isTurnOfRepairs = repair.isEmpty();
+        Optional<ScrubStep> repair = pass == null || isRepairNext ? nextRepair(nowMs) : Optional.empty();
+        isRepairNext = repair.isEmpty();
         if (repair.isPresent() || pass == null) {
             return repair;
         }
+        Check.that(!repairs.containsKey(pass.id()), "the scrub's pass verifies a replica that is being repaired");
         current = pass;
         return facts.others(pass.id()).flatMap(others -> pass.next(others, facts.startOffset(pass.id()), nowMs));
     }
 
-    /** A reader has met damage at this offset. That place comes first, and then the rest of its replica. */
+    /** Reports damage that a reader has found. That offset is verified first, and then the rest of its replica. */
     public void suspect(PartitionId id, long offset) {
         repairs.computeIfAbsent(id, absent -> new ScrubWalk(ScrubProgress.Point.start(id)))
-                .detourTo(Math.max(offset, facts.startOffset(id)));
+                .verifyFirst(Math.max(offset, facts.startOffset(id)));
     }
 
     private void advancePass(long wallMs) {
@@ -67,7 +82,7 @@ public final class ScrubCore {
             beganMs = wallMs;
             continueWith(facts.replicas(), wallMs);
         } else if (pass != null
-                && (pass.isOver()
+                && (pass.isDone()
                         || repairs.containsKey(pass.id())
                         || facts.others(pass.id()).isEmpty())) {
             PartitionId last = pass.id();
@@ -75,8 +90,9 @@ public final class ScrubCore {
         }
     }
 
-    private void continueWith(Stream<PartitionId> left, long wallMs) {
-        pass = left.filter(id -> !repairs.containsKey(id))
+    private void continueWith(Stream<PartitionId> remaining, long wallMs) {
+        pass = remaining
+                .filter(id -> !repairs.containsKey(id))
                 .min(Comparator.naturalOrder())
                 .map(id -> new ScrubWalk(ScrubProgress.Point.start(id)))
                 .orElse(null);
@@ -88,7 +104,7 @@ public final class ScrubCore {
     private Optional<ScrubStep> nextRepair(long nowMs) {
         for (ScrubWalk walk : List.copyOf(repairs.values())) {
             Optional<ScrubFacts.Others> others = facts.others(walk.id());
-            if (walk.isOver() || others.isEmpty()) {
+            if (walk.isDone() || others.isEmpty()) {
                 repairs.remove(walk.id());
                 continue;
             }
@@ -104,31 +120,49 @@ public final class ScrubCore {
 
     // ---- the outcome of the last step
 
-    /** The replica here is intact up to this offset. */
+    /** Reports that the local replica is intact below {@code nextOffset}. */
     public void verified(long nextOffset, long logEndOffset) {
+        completeStep(isVerifyingLocally());
         current.verified(nextOffset, logEndOffset);
     }
 
-    /** The replica here is damaged from this offset to below the end. Returns true if that is news. */
+    /** Reports local damage from {@code offset} to below {@code end}. Returns true if it was not known yet. */
     public boolean damaged(long offset, long end) {
+        completeStep(isVerifyingLocally());
         repairs.put(current.id(), current);
         return current.damaged(offset, end);
     }
 
-    /** The replica here cannot be read now, which says nothing about its files. */
+    /** Reports that the local replica cannot be read now, which does not mean that it is damaged. */
     public void interrupted(long nowMs) {
+        completeStep(pendingStep != null);
         repairs.put(current.id(), current);
-        current.pause(nowMs);
+        current.backOff(nowMs);
     }
 
-    /** The peer's replica is intact up to this offset. */
+    /** Reports that the peer's replica is intact below {@code nextOffset}. */
     public void surveyed(BrokerId peer, long nextOffset, long logEndOffset) {
+        completeStep(isVerifyingAt(peer));
         current.surveyed(peer, nextOffset, logEndOffset);
     }
 
-    /** The peer's replica is damaged, or the peer has not answered. */
+    /** Reports that the peer's replica is damaged, or that the peer has not responded. */
     public void surveyFailed(BrokerId peer) {
+        completeStep(isVerifyingAt(peer));
         current.surveyFailed(peer);
+    }
+
+    private boolean isVerifyingLocally() {
+        return pendingStep instanceof ScrubStep.Verify || pendingStep instanceof ScrubStep.Refill;
+    }
+
+    private boolean isVerifyingAt(BrokerId peer) {
+        return pendingStep instanceof ScrubStep.Survey survey && survey.peer().equals(peer);
+    }
+
+    private void completeStep(boolean isExpected) {
+        Check.that(isExpected, "the scrub gets a result that does not belong to its last step");
+        pendingStep = null;
     }
 
     public ScrubProgress progress() {

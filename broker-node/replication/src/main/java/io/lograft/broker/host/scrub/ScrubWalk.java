@@ -1,5 +1,6 @@
 package io.lograft.broker.host.scrub;
 
+import io.lograft.broker.invariant.Check;
 import io.lograft.model.Backoff;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
@@ -11,20 +12,40 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * The scrub's way through one replica. At damage it tries the remedies in this order:
+ * Verifies one replica from start to end for the scrub, and repairs the damage that it finds. It tries these repairs in
+ * order:
  *
  * <ol>
- * <li>A patch from each live peer. That drops nothing, so it also heals replicas that are all damaged in different places.
- * <li>A refill, once an in-sync peer has verified its whole log, and if writes continue without this replica.
- * <li>A pause, after which it begins again. The replica continues to serve what is intact. The pause ends early if the peers
- *     change, or if the damaged records are deleted.
+ *   <li>A patch from each live peer. That drops nothing, so it also heals replicas that are all damaged at
+ *       different offsets.
+ *   <li>A refill, once an in-sync peer has verified its whole log, and if writes continue without this replica.
+ *   <li>A backoff, after which it starts again. The replica continues to serve its intact records. The backoff
+ *       ends early if the peers change, or if the damaged records are deleted.
  * </ol>
+ *
+ * <pre>
+ * phase       when                                           then
+ * SCANNING    a batch is damaged                             REPAIRING
+ * REPAIRING   a patch, a refill or a backoff starts          RECHECKING
+ * RECHECKING  the batch is still damaged                     REPAIRING
+ *             the batch is intact                            SCANNING
+ * any         a reader reports damage at another offset      SCANNING, at that offset first
+ * </pre>
  */
 final class ScrubWalk {
     private static final Backoff RETRIES = new Backoff(10_000, 3_600_000);
 
-    /** A way through one log. It ends where the log ended at first, because a log may grow faster than it is read. */
-    private static final class Stretch {
+    private enum Phase {
+        /** No damage is known at the cursor. */
+        SCANNING,
+        /** The cursor is at damage that has just been confirmed. */
+        REPAIRING,
+        /** The cursor is at earlier damage, which must be confirmed before another repair. */
+        RECHECKING
+    }
+
+    /** The progress through one log. It stops at the first log end seen, as a log may grow faster than it is read. */
+    private static final class Cursor {
         private long offset;
         private long endOffset = Long.MAX_VALUE;
 
@@ -33,127 +54,145 @@ final class ScrubWalk {
             endOffset = Math.min(endOffset, logEndOffset);
         }
 
-        boolean isOver() {
+        boolean isDone() {
             return offset >= endOffset;
         }
     }
 
-    /** All that could make another attempt end differently. */
-    private record Situation(ScrubFacts.Others others, boolean isPlaceDeleted) {}
+    /** The conditions whose change ends a backoff, because another attempt could then succeed. */
+    private record RetryConditions(ScrubFacts.Others others, boolean isOffsetDeleted) {}
 
     private final PartitionId id;
-    private final Stretch own = new Stretch();
+    private final Cursor local = new Cursor();
+
+    // The attempts to repair the damage at the cursor. Invariant: all are empty while SCANNING.
     private final Set<BrokerId> patchedFrom = new HashSet<>();
-    private final Set<BrokerId> unsound = new HashSet<>();
-    private final Map<BrokerId, Stretch> surveys = new HashMap<>();
-    /** Where it continues after a detour. */
+    private final Set<BrokerId> failedPeers = new HashSet<>();
+    private final Map<BrokerId, Cursor> peerCursors = new HashMap<>();
+    /** The offset at which the scan continues after {@link #verifyFirst}. */
     private OptionalLong resumeOffset = OptionalLong.empty();
     /** Null before the first step. */
-    private Situation situation;
+    private RetryConditions conditions;
 
-    private boolean isDamaged;
+    private Phase phase;
+
+    /** The first readable offset after the damage. It has no meaning while SCANNING. */
     private long damageEnd;
-    private boolean needsRemedy;
-    private long pauseMs;
-    private long dueMs = Long.MIN_VALUE;
+
+    private long backoffMs;
+    private long retryAtMs = Long.MIN_VALUE;
 
     ScrubWalk(ScrubProgress.Point point) {
         id = point.id();
-        own.offset = point.offset();
-        isDamaged = point.isDamaged();
+        local.offset = point.offset();
+        phase = point.isDamaged() ? Phase.RECHECKING : Phase.SCANNING;
         damageEnd = point.damageEnd();
     }
 
-    /** Empty while it pauses. */
+    /** Returns the next step, or empty during a backoff. */
     Optional<ScrubStep> next(ScrubFacts.Others others, long startOffset, long nowMs) {
-        Situation now = new Situation(others, own.offset < startOffset);
-        if (!now.equals(situation)) {
-            situation = now;
-            dueMs = Long.MIN_VALUE;
+        RetryConditions now = new RetryConditions(others, local.offset < startOffset);
+        if (!now.equals(conditions)) {
+            conditions = now;
+            retryAtMs = Long.MIN_VALUE;
         }
-        if (nowMs < dueMs) {
+        if (nowMs < retryAtMs) {
             return Optional.empty();
         }
-        if (!needsRemedy) {
-            return Optional.of(new ScrubStep.Verify(id, own.offset));
-        }
+        Check.that(
+                isDamaged() || (patchedFrom.isEmpty() && failedPeers.isEmpty() && peerCursors.isEmpty()),
+                "the scrub keeps repair attempts for intact batches");
+        return switch (phase) {
+            case SCANNING, RECHECKING -> Optional.of(new ScrubStep.Verify(id, local.offset));
+            case REPAIRING -> nextRepair(others, nowMs);
+        };
+    }
+
+    private Optional<ScrubStep> nextRepair(ScrubFacts.Others others, long nowMs) {
         for (BrokerId peer : others.live()) {
             if (patchedFrom.add(peer)) {
                 // The next verification shows whether the patch has helped.
-                needsRemedy = false;
-                return Optional.of(new ScrubStep.Patch(id, own.offset, peer));
+                phase = Phase.RECHECKING;
+                return Optional.of(new ScrubStep.Patch(id, local.offset, peer));
             }
         }
         for (BrokerId peer : others.standIns()) {
-            Stretch survey = surveys.computeIfAbsent(peer, absent -> new Stretch());
-            if (survey.isOver()) {
-                pause(nowMs);
-                return Optional.of(new ScrubStep.Refill(id, own.offset));
+            Cursor cursor = peerCursors.computeIfAbsent(peer, absent -> new Cursor());
+            if (cursor.isDone()) {
+                backOff(nowMs);
+                return Optional.of(new ScrubStep.Refill(id, local.offset));
             }
-            if (!unsound.contains(peer)) {
-                return Optional.of(new ScrubStep.Survey(id, survey.offset, peer));
+            if (!failedPeers.contains(peer)) {
+                return Optional.of(new ScrubStep.Survey(id, cursor.offset, peer));
             }
         }
-        pause(nowMs);
+        backOff(nowMs);
         return Optional.empty();
     }
 
-    /** Looks at this offset next, and then continues where it was. */
-    void detourTo(long offset) {
-        dueMs = Long.MIN_VALUE;
-        if (isDamaged && own.offset <= offset && offset < damageEnd) {
+    /** Verifies this offset next, and then continues the scan where it was. */
+    void verifyFirst(long offset) {
+        retryAtMs = Long.MIN_VALUE;
+        if (isDamaged() && local.offset <= offset && offset < damageEnd) {
             return;
         }
-        resumeOffset = OptionalLong.of(resumeOffset.orElse(own.offset));
-        own.offset = offset;
-        isDamaged = false;
-        forgetAttempts();
+        resumeOffset = OptionalLong.of(resumeOffset.orElse(local.offset));
+        local.offset = offset;
+        phase = Phase.SCANNING;
+        resetAttempts();
     }
 
     void verified(long nextOffset, long logEndOffset) {
-        own.advance(resumeOffset.orElse(nextOffset), logEndOffset);
+        Check.transition(phase != Phase.REPAIRING, phase, Phase.SCANNING, "the scrub of a replica");
+        local.advance(resumeOffset.orElse(nextOffset), logEndOffset);
         resumeOffset = OptionalLong.empty();
-        isDamaged = false;
-        pauseMs = 0;
-        forgetAttempts();
+        phase = Phase.SCANNING;
+        backoffMs = 0;
+        resetAttempts();
     }
 
-    /** True if the damage is news. */
+    /** Records damage from {@code offset} to below {@code end}. Returns true if it was not known yet. */
     boolean damaged(long offset, long end) {
-        boolean isNews = !isDamaged || offset != own.offset;
-        if (isNews) {
-            forgetAttempts();
+        Check.transition(phase != Phase.REPAIRING, phase, Phase.REPAIRING, "the scrub of a replica");
+        boolean isNew = !isDamaged() || offset != local.offset;
+        if (isNew) {
+            resetAttempts();
         }
-        own.offset = offset;
+        local.offset = offset;
         damageEnd = end;
-        isDamaged = true;
-        needsRemedy = true;
-        return isNews;
+        phase = Phase.REPAIRING;
+        return isNew;
     }
 
     void surveyed(BrokerId peer, long nextOffset, long logEndOffset) {
-        surveys.get(peer).advance(nextOffset, logEndOffset);
+        peerCursors.get(peer).advance(nextOffset, logEndOffset);
     }
 
     void surveyFailed(BrokerId peer) {
-        unsound.add(peer);
+        failedPeers.add(peer);
     }
 
-    void pause(long nowMs) {
-        pauseMs = RETRIES.afterMs(pauseMs);
-        dueMs = nowMs + pauseMs;
-        forgetAttempts();
+    void backOff(long nowMs) {
+        backoffMs = RETRIES.afterMs(backoffMs);
+        retryAtMs = nowMs + backoffMs;
+        if (phase == Phase.REPAIRING) {
+            phase = Phase.RECHECKING;
+        }
+        resetAttempts();
     }
 
-    private void forgetAttempts() {
-        needsRemedy = false;
+    private void resetAttempts() {
         patchedFrom.clear();
-        unsound.clear();
-        surveys.clear();
+        failedPeers.clear();
+        peerCursors.clear();
     }
 
-    boolean isOver() {
-        return !isDamaged && resumeOffset.isEmpty() && own.isOver();
+    private boolean isDamaged() {
+        return phase != Phase.SCANNING;
+    }
+
+    boolean isDone() {
+        return phase == Phase.SCANNING && resumeOffset.isEmpty() && local.isDone();
     }
 
     PartitionId id() {
@@ -161,6 +200,6 @@ final class ScrubWalk {
     }
 
     ScrubProgress.Point point() {
-        return new ScrubProgress.Point(id, own.offset, isDamaged ? damageEnd : 0);
+        return new ScrubProgress.Point(id, local.offset, isDamaged() ? damageEnd : 0);
     }
 }

@@ -1,7 +1,9 @@
 package io.lograft.broker.host.scrub;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.broker.invariant.BrokenInvariantException;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -144,6 +146,22 @@ final class ScrubCoreTest implements ScrubFacts {
         core.surveyed(PEER, 10, 10);
         others = new Others(List.of(PEER), List.of(PEER), 2);
         assertThat(next()).isEmpty();
+    }
+
+    @Test
+    void aSecondResultOfOneStepCannotSkipBatches() {
+        next();
+        core.verified(5, 10);
+
+        assertThatThrownBy(() -> core.verified(10, 10)).isInstanceOf(BrokenInvariantException.class);
+    }
+
+    @Test
+    void onlyThePeerThatWasAskedCanCompleteItsVerification() {
+        surveyHalf();
+
+        assertThatThrownBy(() -> core.surveyed(new BrokerId(3), 10, 10)).isInstanceOf(BrokenInvariantException.class);
+        assertThatThrownBy(() -> core.verified(10, 10)).isInstanceOf(BrokenInvariantException.class);
     }
 
     private void surveyHalf() {
