@@ -61,7 +61,7 @@ final class ClassicMemberHandler {
         ConsumerMemberState declared = declaredState(request, offer, former.map(Member::state), context);
         Optional<HeldHeartbeat> waiting =
                 former.flatMap(member -> member.session().endWait());
-        membership.enterClassic(
+        membership.joinClassic(
                 declared, former, ConsumerBytes.NamedPartition.resolve(offer.owned(), context.topics()), context);
         Member member =
                 membership.members().find(declared.identity().memberId()).orElseThrow();
@@ -147,7 +147,7 @@ final class ClassicMemberHandler {
     GroupReply heartbeat(Heartbeat request, GroupContext context) {
         return serve(request.member(), context, member -> {
             ClassicSteps steps = member.session().classic();
-            if (steps.owesSync() || !membership.canMove(member)) {
+            if (steps.owesSync() || !membership.canReconcile(member)) {
                 steps.expectNoJoin();
                 return GroupReply.Done.INSTANCE;
             }

@@ -221,7 +221,7 @@ public final class ConsumerGroup implements Group {
                     .waiting()
                     .filter(wait -> wait.endsAtMs() <= context.nowMs())
                     .isPresent()) {
-                membership.endWait(member, context);
+                membership.completeHeartbeat(member, context);
             }
         }
     }
@@ -257,7 +257,7 @@ public final class ConsumerGroup implements Group {
         if (isEmpty()) {
             return "Empty";
         }
-        return membership.isSettled() ? "Stable" : "Reconciling";
+        return membership.isStable() ? "Stable" : "Reconciling";
     }
 
     private GroupOverview.Member describe(Member member) {

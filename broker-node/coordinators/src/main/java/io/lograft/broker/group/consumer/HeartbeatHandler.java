@@ -119,19 +119,19 @@ final class HeartbeatHandler {
             replace(other.get(), request, context);
         } else if (known.isPresent()) {
             Optional<HeldHeartbeat> earlier = known.get().session().endWait();
-            membership.enter(declaredState(request, known.get().state(), context), context);
-            earlier.ifPresent(wait -> context.reply(wait.requestId(), membership.answer(known.get())));
+            membership.join(declaredState(request, known.get().state(), context), context);
+            earlier.ifPresent(wait -> context.reply(wait.requestId(), membership.heartbeatReply(known.get())));
         } else {
-            membership.enter(declaredState(request, context), context);
+            membership.join(declaredState(request, context), context);
         }
         member(request).remember(request);
         renewSession(member(request), context);
-        context.reply(requestId, membership.answer(member(request)));
+        context.reply(requestId, membership.heartbeatReply(member(request)));
     }
 
     private void replace(Member former, ConsumerHeartbeat request, GroupContext context) {
         Optional<HeldHeartbeat> waiting = former.session().endWait();
-        membership.takeOver(former, declaredState(request, former.state(), context), context);
+        membership.replaceStaticMember(former, declaredState(request, former.state(), context), context);
         waiting.ifPresent(wait -> context.reply(
                 wait.requestId(), fenced(former.id(), request.identity().instanceId(), member(request))));
     }
@@ -156,7 +156,7 @@ final class HeartbeatHandler {
             return Optional.of(
                     fenced(id, successor.identity().instanceId(), member).because(RefusalReason.INSTANCE_ID_IN_USE));
         }
-        membership.endWait(member, context);
+        membership.completeHeartbeat(member, context);
         Refused undecided = new Refused(
                 ErrorCode.BUSY,
                 "instance id '" + successor.identity().instanceId() + "' belongs to member '" + member.id()
@@ -224,7 +224,7 @@ final class HeartbeatHandler {
                         true),
                 context);
         renewSession(member, context);
-        earlier.ifPresent(wait -> context.reply(wait.requestId(), membership.answer(member)));
+        earlier.ifPresent(wait -> context.reply(wait.requestId(), membership.heartbeatReply(member)));
         context.reply(requestId, GroupReply.Done.INSTANCE);
     }
 
@@ -242,7 +242,7 @@ final class HeartbeatHandler {
             membership.update(member, declaredState(request, member, context.settings()), context);
         }
         renewSession(member, context);
-        earlier.ifPresent(wait -> context.reply(wait.requestId(), membership.answer(member)));
+        earlier.ifPresent(wait -> context.reply(wait.requestId(), membership.heartbeatReply(member)));
         answer(requestId, request, member, context);
     }
 
@@ -274,7 +274,7 @@ final class HeartbeatHandler {
                 request.subscription(),
                 state.memberEpoch(),
                 state.joinedAtMs(),
-                Reconciliation.keptOfRevoking(state.holdings(), request.owned()),
+                Reconciliation.releaseRevoked(state.holdings(), request.owned()),
                 false);
     }
 
@@ -289,7 +289,7 @@ final class HeartbeatHandler {
         }
         session.answered(exchange);
         if (waitMs <= 0) {
-            context.reply(requestId, membership.answer(member));
+            context.reply(requestId, membership.heartbeatReply(member));
         } else {
             session.beginWait(new HeldHeartbeat(requestId, context.nowMs() + waitMs, told));
         }

@@ -8,6 +8,7 @@ import io.lograft.broker.group.GroupRecord.ConsumerMemberState;
 import io.lograft.broker.group.GroupRecord.Holdings;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.Timeouts;
+import io.lograft.broker.invariant.Check;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -21,8 +22,11 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * The members, their targets, and the steps by which they get there. Members are moved when they can be told: with
- * their heartbeat, or at once while one waits for its answer.
+ * Moves the members of a consumer group towards their target assignments (KIP-848), and writes the records for that.
+ * {@link MemberAssignmentState} has the states of a member, and {@link Reconciliation} computes each step.
+ *
+ * <p>A member is reconciled only when it can get the result: on its heartbeat, or at once while a heartbeat is pending.
+ * A static member that has left temporarily is reconciled at once too, because it reads nothing.
  */
 final class MemberAssignments {
     private static final int HEARTBEAT_MS_MAX = 3_000;
@@ -30,7 +34,10 @@ final class MemberAssignments {
     private final String groupId;
     private final Members members = new Members();
     private TargetAssignment target = TargetAssignment.NONE;
+
+    /** The group epoch. Only a replayed record changes it, so it equals the epoch in the log. */
     private int epoch;
+
     private long writtenAtMs;
 
     MemberAssignments(String groupId) {
@@ -52,17 +59,20 @@ final class MemberAssignments {
         for (Member member : members.view()) {
             member.holdsAllSince(0);
             member.session().restart(context.nowMs(), member.state().timeouts());
-            expectToGiveUp(member, context);
+            startRevocationTimeout(member, context);
         }
         if (members.view().stream().anyMatch(this::holdsOutsideTarget)) {
             Change change = new Change(context);
             change.raiseEpoch();
             change.append();
         }
-        settle(context);
+        reconcileWaiting(context);
     }
 
-    /** The target may be another than the last coordinator's, of whose epoch the member was told that it owns these. */
+    /**
+     * Returns whether the member owns a partition outside its target. After loading, that needs a new group epoch,
+     * because the previous coordinator assigned the partition in the current one.
+     */
     private boolean holdsOutsideTarget(Member member) {
         return !target.of(member.id()).containsAll(member.assigned());
     }
@@ -75,7 +85,7 @@ final class MemberAssignments {
         return epoch;
     }
 
-    /** The time of the last change of the group epoch. */
+    /** Returns when the group epoch last changed. */
     long writtenAtMs() {
         return writtenAtMs;
     }
@@ -92,50 +102,52 @@ final class MemberAssignments {
         return List.copyOf(target.of(member.id()));
     }
 
-    /** True if every member holds exactly its target. */
-    boolean isSettled() {
-        return members.view().stream()
-                .allMatch(member ->
-                        member.revoking().isEmpty() && member.assigned().equals(target.of(member.id())));
+    /** Returns whether every member owns exactly its target. */
+    boolean isStable() {
+        return members.view().stream().allMatch(member -> stateOf(member) == MemberAssignmentState.STABLE);
+    }
+
+    private MemberAssignmentState stateOf(Member member) {
+        return MemberAssignmentState.of(member.assigned(), member.revoking(), target.of(member.id()));
     }
 
     /**
-     * A member joins, or rejoins. It keeps the partitions that stay in its target, for nothing proves that it reads
-     * nothing: an earlier request to join may arrive after a later one was answered.
+     * Adds a member that joins or rejoins. It keeps the partitions that stay in its target, because it may still read
+     * them: an earlier join request can arrive after a later one has got its response.
      */
-    void enter(ConsumerMemberState declared, GroupContext context) {
+    void join(ConsumerMemberState declared, GroupContext context) {
         Change change = new Change(context);
         change.raiseEpoch();
-        retarget(statesWith(declared, Set.of()), context);
-        Holdings next = step(declared, context);
+        computeTarget(statesWith(declared, Set.of()), context);
+        Holdings next = nextAssignment(declared, context);
         change.put(withEpoch(declared, next, change.groupEpoch));
         change.append();
         members.find(declared.identity().memberId()).orElseThrow().holdsAllSince(epoch);
-        settle(context);
+        reconcileWaiting(context);
     }
 
-    /** Replaces a static member that is away by its successor. */
-    void takeOver(Member away, ConsumerMemberState declared, GroupContext context) {
+    /** Replaces a static member by a new member with the same instance id, which inherits its partitions. */
+    void replaceStaticMember(Member away, ConsumerMemberState declared, GroupContext context) {
         Change change = new Change(context);
         change.remove(away.id());
         if (declared.subscription().equals(away.state().subscription())) {
             target = target.renamed(away.id(), declared.identity().memberId());
         } else {
             change.raiseEpoch();
-            retarget(statesWith(declared, Set.of(away.id())), context);
+            computeTarget(statesWith(declared, Set.of(away.id())), context);
         }
-        advance(declared, Optional.of(away.state()), change);
+        reconcile(declared, Optional.of(away.state()), change);
         change.append();
-        settle(context);
+        reconcileWaiting(context);
     }
 
     /**
-     * A classic member joins, joins again, or replaces a static member. It gets a new epoch in any case, which fences
-     * the commits that it sent before.
+     * Adds a member of the classic protocol that joins, rejoins, or replaces a static member. It always gets a new
+     * epoch, which fences its earlier commits.
      *
-     * @param owned the partitions that it goes on reading; those others that it is to give up are free at once
+     * @param owned the partitions that it still reads; any other partition that it must revoke is released at once
      */
-    void enterClassic(
+    void joinClassic(
             ConsumerMemberState declared, Optional<Member> former, Set<PartitionId> owned, GroupContext context) {
         String id = declared.identity().memberId();
         Change change = new Change(context);
@@ -146,38 +158,40 @@ final class MemberAssignments {
             target = target.renamed(formerId.orElseThrow(), id);
         } else {
             change.raiseEpoch();
-            retarget(statesWith(declared, formerId.map(Set::of).orElse(Set.of())), context);
+            computeTarget(statesWith(declared, formerId.map(Set::of).orElse(Set.of())), context);
         }
-        Holdings kept = Reconciliation.keptOfRevoking(step(declared, context), owned);
-        Holdings next = step(withEpoch(declared, kept, declared.memberEpoch()), context);
+        Holdings kept = Reconciliation.releaseRevoked(nextAssignment(declared, context), owned);
+        Holdings next = nextAssignment(withEpoch(declared, kept, declared.memberEpoch()), context);
         change.put(withEpoch(declared, next, change.epochAbove(declared.memberEpoch())));
         change.append();
-        settle(context);
+        reconcileWaiting(context);
     }
 
-    /** True if the member has partitions to give up, or can get further ones now. */
-    boolean canMove(Member member) {
-        Set<PartitionId> wanted = target.of(member.id());
-        return !member.revoking().isEmpty()
-                || holdsOutsideTarget(member)
-                || wanted.stream()
+    /** Returns whether the member must revoke partitions, or can get new ones now. */
+    boolean canReconcile(Member member) {
+        return switch (stateOf(member)) {
+            case STABLE -> false;
+            case UNREVOKED_PARTITIONS -> true;
+            case UNRELEASED_PARTITIONS ->
+                target.of(member.id()).stream()
                         .anyMatch(partition -> !member.holds(partition) && members.isFreeFor(member.id(), partition));
+        };
     }
 
-    /** Applies the state that a member declares; where that changes nothing, nothing is written. */
+    /** Applies the state from a member's request. Writes no record if nothing changes. */
     void update(Member member, ConsumerMemberState declared, GroupContext context) {
         Change change = new Change(context);
         if (!declared.subscription().equals(member.state().subscription())) {
             change.raiseEpoch();
-            retarget(statesWith(declared, Set.of()), context);
+            computeTarget(statesWith(declared, Set.of()), context);
         }
-        advance(declared, Optional.of(member.state()), change);
+        reconcile(declared, Optional.of(member.state()), change);
         if (change.append()) {
-            settle(context);
+            reconcileWaiting(context);
         }
     }
 
-    /** Members are no more, for a reason each; requests of theirs that wait are refused. */
+    /** Removes these members, and fails their pending heartbeats with {@code UNKNOWN_MEMBER} and the given reason. */
     void remove(SortedMap<String, String> reasonsById, GroupContext context) {
         Change change = new Change(context);
         change.raiseEpoch();
@@ -188,8 +202,8 @@ final class MemberAssignments {
         });
         change.append();
         refused.forEach((requestId, reason) -> context.refuse(requestId, ErrorCode.UNKNOWN_MEMBER, reason));
-        retarget(states(), context);
-        settle(context);
+        computeTarget(states(), context);
+        reconcileWaiting(context);
     }
 
     void topicsChanged(GroupContext context) {
@@ -197,39 +211,39 @@ final class MemberAssignments {
             Change change = new Change(context);
             change.raiseEpoch();
             change.append();
-            retarget(states(), context);
-            settle(context);
+            computeTarget(states(), context);
+            reconcileWaiting(context);
         }
     }
 
     /**
-     * Advances all members that can move: first those that are away, since that frees partitions, then those with a
-     * waiting heartbeat.
+     * Reconciles the members that have left temporarily, which releases partitions, and then those with a pending
+     * heartbeat. Completes the heartbeats whose response has changed.
      */
-    void settle(GroupContext context) {
-        advanceAll(member -> member.state().isAway(), context);
-        advanceAll(member -> member.session().waiting().isPresent(), context);
+    void reconcileWaiting(GroupContext context) {
+        reconcileAll(member -> member.state().isAway(), context);
+        reconcileAll(member -> member.session().waiting().isPresent(), context);
         for (Member member : members.view()) {
             if (member.session().waiting().filter(wait -> wait.hasNews(member)).isPresent()) {
-                endWait(member, context);
+                completeHeartbeat(member, context);
             }
         }
     }
 
-    private void advanceAll(Predicate<Member> which, GroupContext context) {
+    private void reconcileAll(Predicate<Member> which, GroupContext context) {
         Change change = new Change(context);
         members.all().stream()
                 .filter(which)
-                .forEach(member -> advance(member.state(), Optional.of(member.state()), change));
+                .forEach(member -> reconcile(member.state(), Optional.of(member.state()), change));
         change.append();
     }
 
-    /** Answers the member's waiting heartbeat, if any, with its current assignment. */
-    void endWait(Member member, GroupContext context) {
-        member.session().endWait().ifPresent(wait -> context.reply(wait.requestId(), answer(member)));
+    /** Completes the member's pending heartbeat, if any, with its current assignment. */
+    void completeHeartbeat(Member member, GroupContext context) {
+        member.session().endWait().ifPresent(wait -> context.reply(wait.requestId(), heartbeatReply(member)));
     }
 
-    GroupReply.Assigned answer(Member member) {
+    GroupReply.Assigned heartbeatReply(Member member) {
         return new GroupReply.Assigned(member.state().memberEpoch(), member.assigned(), heartbeatIntervalMs(member));
     }
 
@@ -237,15 +251,18 @@ final class MemberAssignments {
         return Math.min(HEARTBEAT_MS_MAX, member.state().timeouts().sessionMs() / Timeouts.HEARTBEATS_PER_SESSION);
     }
 
-    /** How long an answer may wait, so that the member's next heartbeat comes well within its session. */
+    /** Returns how long a heartbeat may be pending, so that the next one arrives well within the session timeout. */
     static long longestWaitMs(Member member) {
         return member.state().timeouts().sessionMs() / Timeouts.HEARTBEATS_PER_SESSION;
     }
 
-    private void advance(ConsumerMemberState declared, Optional<ConsumerMemberState> before, Change change) {
-        Holdings next = step(declared, change.context);
+    private void reconcile(ConsumerMemberState declared, Optional<ConsumerMemberState> before, Change change) {
+        Holdings next = nextAssignment(declared, change.context);
         int memberEpoch = declared.memberEpoch();
         if (Reconciliation.gainsPartitions(next, declared.holdings())) {
+            Check.that(next.revoking().isEmpty(), "a member gets partitions before it has revoked others");
+            Check.that(!declared.isAway(), "a member that has left temporarily gets partitions");
+            // The new epoch fences commits from an earlier time at which the member owned these partitions.
             memberEpoch = change.epochAbove(memberEpoch);
         } else if (next.revoking().isEmpty()
                 && !before.orElse(declared).holdings().revoking().isEmpty()) {
@@ -257,7 +274,7 @@ final class MemberAssignments {
         }
     }
 
-    private Holdings step(ConsumerMemberState declared, GroupContext context) {
+    private Holdings nextAssignment(ConsumerMemberState declared, GroupContext context) {
         String id = declared.identity().memberId();
         return declared.isAway()
                 ? Reconciliation.stepWhileAway(declared.holdings(), target.of(id))
@@ -280,7 +297,7 @@ final class MemberAssignments {
                 declared.classicProtocols());
     }
 
-    private void retarget(Collection<ConsumerMemberState> states, GroupContext context) {
+    private void computeTarget(Collection<ConsumerMemberState> states, GroupContext context) {
         target = TargetAssignment.of(states, context.topics());
     }
 
@@ -296,14 +313,14 @@ final class MemberAssignments {
         return states.values();
     }
 
-    private void expectToGiveUp(Member member, GroupContext context) {
+    private void startRevocationTimeout(Member member, GroupContext context) {
         member.session()
                 .expectToGiveUp(
                         member.revoking(),
                         context.nowMs() + member.state().timeouts().rebalanceMs());
     }
 
-    /** Records of one batch, so that the next coordinator sees all of them or none. */
+    /** Collects records for one batch, so that the next coordinator sees all of them or none. */
     private final class Change {
         private final GroupContext context;
         private final List<GroupRecord> records = new ArrayList<>();
@@ -318,7 +335,7 @@ final class MemberAssignments {
             groupEpoch = epoch + 1;
         }
 
-        /** An epoch that the member has not been told yet. */
+        /** Returns the group epoch, after raising it if the member already has it. */
         int epochAbove(int memberEpoch) {
             if (memberEpoch >= groupEpoch) {
                 raiseEpoch();
@@ -336,7 +353,7 @@ final class MemberAssignments {
             records.add(new ConsumerMember(groupId, memberId, Optional.empty()));
         }
 
-        /** False where there is nothing to append. */
+        /** Appends and applies the records. Returns false if there are none. */
         boolean append() {
             if (groupEpoch != epoch) {
                 records.addFirst(new ConsumerGroup(groupId, groupEpoch, context.wallMs()));
@@ -345,7 +362,8 @@ final class MemberAssignments {
                 return false;
             }
             context.append(records);
-            touched.forEach(id -> expectToGiveUp(members.find(id).orElseThrow(), context));
+            Check.equal(epoch, groupEpoch, "the group epoch after its records were appended");
+            touched.forEach(id -> startRevocationTimeout(members.find(id).orElseThrow(), context));
             return true;
         }
     }

@@ -11,28 +11,34 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.Predicate;
 
-/** One step of a member from its holdings to its target. */
+/**
+ * Computes the next assignment of a consumer group member from its current and target assignments (KIP-848). A
+ * partition never has two owners, because it is assigned only after its previous owner has revoked it.
+ */
 final class Reconciliation {
     private static final Comparator<HeldPartition> ORDER = Comparator.comparing(HeldPartition::partition);
 
     private Reconciliation() {}
 
-    /** The member gives partitions up first, and gets free ones once it has none left to give up. */
-    static Holdings step(Holdings now, SortedSet<PartitionId> target, Predicate<PartitionId> isFree, long sinceMs) {
+    /**
+     * Starts to revoke the partitions outside the target. If none is left to revoke, assigns the free partitions of the
+     * target.
+     */
+    static Holdings step(Holdings current, SortedSet<PartitionId> target, Predicate<PartitionId> isFree, long sinceMs) {
         List<HeldPartition> assigned = new ArrayList<>();
-        List<HeldPartition> revoking = new ArrayList<>(now.revoking());
-        for (HeldPartition held : now.assigned()) {
+        List<HeldPartition> revoking = new ArrayList<>(current.revoking());
+        for (HeldPartition held : current.assigned()) {
             (target.contains(held.partition()) ? assigned : revoking).add(held);
         }
         if (revoking.isEmpty()) {
-            addFree(assigned, target, isFree, sinceMs);
+            assignFree(assigned, target, isFree, sinceMs);
         }
         assigned.sort(ORDER);
         revoking.sort(ORDER);
         return new Holdings(assigned, revoking);
     }
 
-    private static void addFree(
+    private static void assignFree(
             List<HeldPartition> assigned, SortedSet<PartitionId> target, Predicate<PartitionId> isFree, long sinceMs) {
         Set<PartitionId> kept = partitions(assigned);
         for (PartitionId wanted : target) {
@@ -42,26 +48,29 @@ final class Reconciliation {
         }
     }
 
-    /** A member that is away reads nothing: a partition outside its target is free at once, and it gets nothing. */
-    static Holdings stepWhileAway(Holdings now, SortedSet<PartitionId> target) {
+    /**
+     * Releases the partitions outside the target at once, for a static member that has left temporarily. Such a member
+     * reads nothing, and gets no new partition.
+     */
+    static Holdings stepWhileAway(Holdings current, SortedSet<PartitionId> target) {
         return new Holdings(
-                now.assigned().stream()
+                current.assigned().stream()
                         .filter(held -> target.contains(held.partition()))
                         .toList(),
                 List.of());
     }
 
-    /** Of the partitions to be given up, keeps only those that the member still owns. */
-    static Holdings keptOfRevoking(Holdings now, Set<PartitionId> owned) {
+    /** Releases the partitions pending revocation that the member no longer reports as owned. */
+    static Holdings releaseRevoked(Holdings current, Set<PartitionId> owned) {
         return new Holdings(
-                now.assigned(),
-                now.revoking().stream()
+                current.assigned(),
+                current.revoking().stream()
                         .filter(held -> owned.contains(held.partition()))
                         .toList());
     }
 
-    static boolean gainsPartitions(Holdings next, Holdings now) {
-        return !partitions(now.assigned()).containsAll(partitions(next.assigned()));
+    static boolean gainsPartitions(Holdings next, Holdings current) {
+        return !partitions(current.assigned()).containsAll(partitions(next.assigned()));
     }
 
     private static Set<PartitionId> partitions(List<HeldPartition> held) {

@@ -21,6 +21,7 @@ final class ConsumerGroupArchitectureTest {
                     "io.lograft.broker.group",
                     "io.lograft.broker.group.assign",
                     "io.lograft.broker.group.consumer",
+                    "io.lograft.broker.invariant",
                     "io.lograft.model",
                     "com.google.re2j",
                     "java.lang..",

@@ -1,0 +1,32 @@
+package io.lograft.broker.group.consumer;
+
+import io.lograft.model.PartitionId;
+import java.util.Set;
+
+/**
+ * How far a member of a consumer group is from its target assignment. The states have the names of Kafka's member
+ * states for KIP-848. They are derived and not stored, because each coordinator computes the target again.
+ *
+ * <pre>
+ * state                  when                                        then
+ * any                    the target loses an assigned partition      UNREVOKED_PARTITIONS
+ * STABLE                 the target only gains partitions            UNRELEASED_PARTITIONS
+ * UNREVOKED_PARTITIONS   the member confirms all revocations         UNRELEASED_PARTITIONS or STABLE
+ * UNRELEASED_PARTITIONS  the member gets the rest of its target      STABLE
+ * </pre>
+ */
+enum MemberAssignmentState {
+    /** The member owns exactly its target. */
+    STABLE,
+    /** The member must revoke partitions, and gets no new ones until it has. */
+    UNREVOKED_PARTITIONS,
+    /** The member lacks partitions of its target. It gets each one after the previous owner has released it. */
+    UNRELEASED_PARTITIONS;
+
+    static MemberAssignmentState of(Set<PartitionId> assigned, Set<PartitionId> revoking, Set<PartitionId> target) {
+        if (!revoking.isEmpty() || !target.containsAll(assigned)) {
+            return UNREVOKED_PARTITIONS;
+        }
+        return assigned.size() == target.size() ? STABLE : UNRELEASED_PARTITIONS;
+    }
+}
