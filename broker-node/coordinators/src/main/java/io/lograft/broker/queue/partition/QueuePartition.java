@@ -142,13 +142,7 @@ public final class QueuePartition {
         if (readyCount == 0) {
             return Grant.NONE;
         }
-        Allowance within = new Allowance(
-                wanted,
-                allowance.bytesMax(),
-                allowance.isStrict(),
-                allowance.isFirst(),
-                allowance.rivalCount(),
-                allowance.company());
+        Allowance within = allowance.withRecordsMax(wanted);
         Leases.Lease lease = leases.begin(holder, policy.leaseMs(), time);
         Grant grant = new Picking(
                         log, unfinished, leases, lease, within, policy.retries().attemptsMax())

@@ -130,13 +130,9 @@ final class WaitingWorkers {
             } else if (demand.recordsMax() == 0) {
                 notice(id, loaded, time, answer);
             } else if (records < demand.recordsMax() && (records == 0 || bytes < demand.bytesMax())) {
-                Allowance allowance = new Allowance(
-                        demand.recordsMax() - records,
-                        (int) (demand.bytesMax() - bytes),
-                        demand.isStrict(),
-                        records == 0,
-                        Math.max(0, waits.size() - 1) + told.size(),
-                        demand.company());
+                Allowance allowance = Allowance.of(demand)
+                        .minus(records, bytes)
+                        .withOtherWorkers(Math.max(0, waits.size() - 1) + told.size());
                 Grant grant = loaded.core.acquire(wait.worker, allowance, time);
                 if (grant.spans().isEmpty() && !grant.wantsIdleWorker()) {
                     boolean takesAny = demand.company() == Company.UNKNOWN || demand.company() == Company.SHARED;

@@ -93,8 +93,7 @@ final class DrivenQueue {
     /** Asks as a waiting call does: again, for as long as the partition has more to look at. */
     List<LeasedSpan> lease(LeaseHolder worker, int recordsMax) {
         while (true) {
-            Grant grant = core.acquire(
-                    worker, new Allowance(recordsMax, Integer.MAX_VALUE, true, true, 0, Company.UNKNOWN), time());
+            Grant grant = core.acquire(worker, Allowance.exactly(recordsMax), time());
             boolean wasWaiting = isStoring && core.isWriteUrgent();
             boolean isCutShort = core.isCutShort();
             storeIfOn();
@@ -106,8 +105,7 @@ final class DrivenQueue {
 
     /** Asks once, as the SDK does. */
     Grant ask(LeaseHolder worker, int recordsMax, Company company) {
-        Grant grant =
-                core.acquire(worker, new Allowance(recordsMax, Integer.MAX_VALUE, true, true, 0, company), time());
+        Grant grant = core.acquire(worker, Allowance.exactly(recordsMax).withIsolation(company), time());
         storeIfOn();
         return grant;
     }

@@ -3,7 +3,6 @@ package io.lograft.broker.queue.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.queue.Allowance;
-import io.lograft.broker.queue.Company;
 import io.lograft.broker.queue.Grant;
 import io.lograft.broker.queue.Holdup;
 import io.lograft.broker.queue.KeyHashes;
@@ -106,7 +105,8 @@ final class KeyOrderTest {
     void freeKeysAreSharedAmongTheWorkersThatWait() {
         queue.log.append("a", "b", "a", "b");
 
-        Grant grant = queue.core.acquire(sdk, new Allowance(10, 1 << 20, true, true, 1, Company.UNKNOWN), queue.time());
+        Grant grant = queue.core.acquire(
+                sdk, Allowance.exactly(10).withBytesMax(1 << 20).withOtherWorkers(1), queue.time());
 
         assertThat(grant.spans()).containsExactly(new LeasedSpan(0, 0, 1), new LeasedSpan(2, 2, 1));
     }

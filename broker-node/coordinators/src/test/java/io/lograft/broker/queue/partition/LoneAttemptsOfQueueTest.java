@@ -96,7 +96,7 @@ final class LoneAttemptsOfQueueTest {
             other.settle(kafka, Settlement.Kind.RETRY, other.take(kafka, 1));
         }
 
-        Allowance afterOthers = new Allowance(8, 1 << 20, true, false, 0, Company.UNKNOWN);
+        Allowance afterOthers = Allowance.exactly(9).withBytesMax(1 << 20).minus(1, 0);
         assertThat(other.core.acquire(kafka, afterOthers, other.time()).spans()).isEmpty();
         assertThat(other.take(kafka, 8)).containsExactly(0L);
     }
