@@ -1,5 +1,6 @@
 package io.lograft.client.core.fetch;
 
+import io.lograft.client.core.ClientInvariants;
 import io.lograft.model.Backoff;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -40,7 +41,10 @@ public final class PartitionFetcher {
     private State state = State.IDLE;
     private int leader = NO_LEADER;
     private int leaderEpoch = -1;
+
+    /** The broker that pushes the records. Invariant: there is one exactly while READING. */
     private int assignedTo = NO_LEADER;
+
     private long offset;
     private int lastReadEpoch = -1;
     private long number;
@@ -95,7 +99,16 @@ public final class PartitionFetcher {
         } else if (event instanceof ReaderEvent.Resume resume) {
             startAt(resume.offset(), lastReadEpoch, effects);
         }
+        checkInvariant(effects);
         assignIfPossible(nowMs, effects);
+    }
+
+    private void checkInvariant(List<ReaderEffect> effects) {
+        if ((state == State.READING) != (assignedTo != NO_LEADER)) {
+            Failure violation = ClientInvariants.violation("a fetcher is " + state + " with broker " + assignedTo);
+            stop(State.IDLE, effects);
+            effects.add(new ReaderEffect.Report(violation));
+        }
     }
 
     public boolean readsAt(int broker) {

@@ -1,5 +1,6 @@
 package io.lograft.client.core.produce;
 
+import io.lograft.client.core.ClientInvariants;
 import io.lograft.model.Backoff;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -40,6 +41,8 @@ public final class PartitionSender {
     private final TopicPartition partition;
     private final SenderConfig config;
     private final BatchSource source;
+
+    /** Oldest first. Invariants: none is completed, and those in flight come before those that are not. */
     private final ArrayDeque<ProducerBatch> unacknowledged = new ArrayDeque<>();
 
     private int leader = NO_LEADER;
@@ -54,6 +57,9 @@ public final class PartitionSender {
     private long armedMs = Long.MAX_VALUE;
     private long correlationCount;
     private Failure stoppedBy;
+
+    /** Null unless an invariant is broken. From then on every record fails with this, even in a new transaction. */
+    private Failure violation;
 
     /** For a producer with a name: the last sequence that is in the log, and the last one that was passed over. */
     private long lastWritten;
@@ -73,6 +79,38 @@ public final class PartitionSender {
 
     /** Handles an event, and adds the resulting actions to {@code effects}. */
     public void on(SenderEvent event, long nowMs, List<SenderEffect> effects) {
+        if (violation != null) {
+            failSource(Long.MAX_VALUE, violation, effects);
+            return;
+        }
+        handle(event, nowMs, effects);
+        violation = findViolation();
+        if (violation != null) {
+            // A batch that left now could be written out of order.
+            effects.removeIf(
+                    effect -> effect instanceof SenderEffect.Send send && unacknowledged.contains(send.batch()));
+            failAll(violation, effects);
+            failSource(Long.MAX_VALUE, violation, effects);
+            effects.add(new SenderEffect.Stop(violation));
+        }
+    }
+
+    /** Returns the broken invariant, or null. It checks only the ends of the queue, to take constant time. */
+    private Failure findViolation() {
+        ProducerBatch oldest = unacknowledged.peekFirst();
+        if (oldest == null) {
+            return null;
+        }
+        if (oldest.isDone()) {
+            return ClientInvariants.violation("a completed batch of " + partition + " could be sent again");
+        }
+        if (!oldest.isOutstanding && unacknowledged.getLast().isOutstanding) {
+            return ClientInvariants.violation("a batch of " + partition + " overtakes an earlier one");
+        }
+        return null;
+    }
+
+    private void handle(SenderEvent event, long nowMs, List<SenderEffect> effects) {
         if (event instanceof SenderEvent.LeaderIs leaderIs) {
             onLeader(leaderIs);
         } else if (event instanceof SenderEvent.Acknowledged acknowledged) {

@@ -136,6 +136,11 @@ final class HeldRecords<R extends HeldRecord> {
         return all;
     }
 
+    /** Returns whether no count is negative, and no bytes are counted without a waiting record. */
+    boolean hasConsistentCounts() {
+        return readyCount >= 0 && behindCount >= 0 && runningCount >= 0 && (unbegunCount() > 0 || unbegunBytes == 0);
+    }
+
     int readyCount() {
         return readyCount;
     }

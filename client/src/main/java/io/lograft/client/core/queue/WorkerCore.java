@@ -1,5 +1,6 @@
 package io.lograft.client.core.queue;
 
+import io.lograft.client.core.ClientInvariants;
 import io.lograft.client.core.ClusterView;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -281,6 +282,17 @@ public final class WorkerCore<R extends HeldRecord> {
     }
 
     // ---- the shell
+
+    /** Returns the broken invariant, or null. With wrong counts a worker could wait forever, so the shell stops it. */
+    public Failure findViolation() {
+        if (!held.hasConsistentCounts()) {
+            return ClientInvariants.violation("a worker has miscounted its records");
+        }
+        if (credit.outstanding() < 0) {
+            return ClientInvariants.violation("a worker has taken back more credit than it has granted");
+        }
+        return null;
+    }
 
     public boolean needsPoll(long nowMs) {
         return !effects.isEmpty()

@@ -359,6 +359,7 @@ public final class WorkerRuntime {
         List<WorkerEffect<LeasedRecord>> effects;
         long nextMs;
         synchronized (this) {
+            stopIfBroken();
             isPollQueued = false;
             effects = core.poll(nowMs);
             nextMs = core.nextPollMs(nowMs);
@@ -379,6 +380,15 @@ public final class WorkerRuntime {
         if (nextMs < timerMs) {
             timerMs = nextMs;
             session.loop().schedule(() -> timeHasCome(nextMs), Math.max(1, nextMs - nowMs));
+        }
+    }
+
+    /** Makes {@link #take} throw if the core has broken an invariant. */
+    private synchronized void stopIfBroken() {
+        Failure violation = core.findViolation();
+        if (violation != null && failure == null) {
+            failure = violation;
+            stop();
         }
     }
 

@@ -72,6 +72,22 @@ class PartitionSenderTest {
     }
 
     @Test
+    void aBrokenInvariantFailsWaitingAndLaterRecordsAndSendsNothing() {
+        start();
+        ProducerBatch first = sent(add("a")).get(0);
+        add("b");
+        first.fail(new Failure(ErrorCode.BUSY, "completed without the sender"));
+
+        List<SenderEffect> effects = on(new SenderEvent.LeaderIs(2, 9));
+        assertThat(sent(effects)).isEmpty();
+        assertThat(effects).anyMatch(SenderEffect.Stop.class::isInstance);
+
+        on(new SenderEvent.IdentityGranted(SECOND));
+        assertThat(sent(add("c"))).isEmpty();
+        assertThat(outcomes).containsExactly("a BUSY", "b INTERNAL", "c INTERNAL");
+    }
+
+    @Test
     void theHalvesOfABatchStayInItsTransaction() {
         on(new SenderEvent.LeaderIs(1, 0));
         on(new SenderEvent.IdentityGranted(new ProducerIdentity(7, (short) 0, true)));

@@ -3,6 +3,7 @@ package io.lograft.client.core.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.core.ClusterView;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.nio.ByteBuffer;
@@ -265,6 +266,18 @@ class WorkerCoreTest {
         assertThat(poll()).containsExactly("to 1: UNTRIED 0-1");
     }
 
+    @Test
+    void aRecordThatIsCountedTwiceBreaksAnInvariant() {
+        core.taken(1, List.of(new HeldRecord(FIRST, 0, null, 10, TERMS)), List.of(), NO_REMARKS, nowMs);
+        HeldRecord record = next();
+        core.settle(record, RETRY, nowMs);
+        assertThat(core.findViolation()).isNull();
+
+        record.state = HeldRecord.State.RUNNING;
+        core.settle(record, RETRY, nowMs);
+        assertThat(core.findViolation().code()).isEqualTo(ErrorCode.INTERNAL);
+    }
+
     private static ClusterView.Partition ledBy(int broker) {
         return new ClusterView.Partition(broker, broker);
     }
@@ -283,6 +296,7 @@ class WorkerCoreTest {
     }
 
     private List<String> poll() {
+        assertThat(core.findViolation()).isNull();
         return core.poll(nowMs).stream().map(this::text).toList();
     }
 
