@@ -10,11 +10,11 @@ import java.util.Optional;
  *
  * <pre>
  * state       when                                             then
- * trusting    a stream of the leader's appends ends            suspecting: the leader's port is probed
- * suspecting  the port refuses the connection                  convinced: the other voters are asked for a pre-vote
- * convinced   another voter is the better successor            it waits for that voter
+ * TRUSTING    a stream of the leader's appends ends            SUSPECTING: the leader's port is probed
+ * SUSPECTING  the port refuses the connection                  CONVINCED: the other voters are asked for a pre-vote
+ * CONVINCED   another voter is the better successor            it waits for that voter
  *             a majority grants the pre-vote                   it stands for election
- * any         the leader is heard, or the patience is over     trusting
+ * any         the leader is heard, or the patience is over     TRUSTING
  * </pre>
  *
  * <p>A convinced voter grants pre-votes, which Ratis would refuse for a whole election timeout after the last heartbeat.
@@ -47,11 +47,19 @@ final class EarlyElection {
         LEAVE_TO_OTHERS
     }
 
+    /** The states of the table above. An expired suspicion counts as TRUSTING, see {@link #isOpen}. */
+    private enum State {
+        TRUSTING,
+        SUSPECTING,
+        CONVINCED
+    }
+
     private final long patienceMs;
-    /** Null while the leader is trusted. */
+    private State state = State.TRUSTING;
+
+    /** Null exactly while TRUSTING. */
     private Suspicion suspicion;
 
-    private boolean isConvinced;
     private long suspicionCount;
 
     /** A suspicion lasts for {@code patienceMs}. After that the election timeout is as quick. */
@@ -61,18 +69,19 @@ final class EarlyElection {
 
     /** The leader of this term has sent an append or a heartbeat. */
     void leaderHeard(long term) {
-        if (suspicion != null && suspicion.term() <= term) {
+        if (state != State.TRUSTING && suspicion.term() <= term) {
+            state = State.TRUSTING;
             suspicion = null;
         }
     }
 
     /** A stream of this term's leader has ended. Returns the suspicion to look into, if it is a new one. */
     Optional<Suspicion> streamEnded(long term, long nowMs) {
-        if (suspicion != null && isOpen(suspicion, nowMs) && suspicion.term() >= term) {
+        if (state != State.TRUSTING && isOpen(suspicion, nowMs) && suspicion.term() >= term) {
             return Optional.empty();
         }
         suspicion = new Suspicion(++suspicionCount, term, nowMs + patienceMs);
-        isConvinced = false;
+        state = State.SUSPECTING;
         return Optional.of(suspicion);
     }
 
@@ -83,15 +92,14 @@ final class EarlyElection {
 
     /** The suspected leader's port has refused a connection. */
     void portClosed(Suspicion doubt) {
-        isConvinced |= doubt.equals(suspicion);
+        if (doubt.equals(suspicion)) {
+            state = State.CONVINCED;
+        }
     }
 
     /** Whether this voter, which is in {@code term}, grants a pre-vote although its election timeout has not passed. */
     boolean grants(LogEnd candidate, LogEnd own, long term, long nowMs) {
-        return suspicion != null
-                && isConvincedOf(suspicion, nowMs)
-                && suspicion.term() == term
-                && BY_LOG.compare(candidate, own) >= 0;
+        return isConvincedOf(suspicion, nowMs) && suspicion.term() == term && BY_LOG.compare(candidate, own) >= 0;
     }
 
     /**
@@ -111,6 +119,6 @@ final class EarlyElection {
     }
 
     private boolean isConvincedOf(Suspicion doubt, long nowMs) {
-        return isConvinced && isOpen(doubt, nowMs);
+        return state == State.CONVINCED && isOpen(doubt, nowMs);
     }
 }
