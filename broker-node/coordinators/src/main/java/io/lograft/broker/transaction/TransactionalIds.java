@@ -1,5 +1,6 @@
 package io.lograft.broker.transaction;
 
+import io.lograft.broker.invariant.Check;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -101,6 +102,7 @@ final class TransactionalIds {
         byDeadline.remove(id);
         id.dueMs = id.nextDueMs();
         byDeadline.add(id);
+        Check.atMost(byDeadline.size(), byName.size(), "there are more deadlines than transactional ids");
     }
 
     long nextDueMs() {

@@ -1,5 +1,6 @@
 package io.lograft.broker.mirror;
 
+import io.lograft.broker.invariant.Check;
 import io.lograft.broker.mirror.ChangeOverEvent.Access;
 import io.lograft.metadata.command.MirrorProgress;
 import io.lograft.metadata.command.MirrorProgress.Step;
@@ -115,6 +116,9 @@ public final class ChangeOverUndo implements ChangeOverCore {
         if (isStepStored && log.isReplaced(image)) {
             return leaveToSuccessor();
         }
+        Check.that(
+                next != Phase.THAWING || isStepStored || !log.isStored(),
+                "an undo makes the source writable before its step is stored");
         phase = next;
         isAnswerDue = true;
         return switch (phase) {

@@ -1,5 +1,6 @@
 package io.lograft.broker.mirror;
 
+import io.lograft.broker.invariant.Check;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -63,6 +64,7 @@ public final class FetchWindows {
     /** Reserves the memory for a fetch, and returns its size; empty if it has to wait. */
     public OptionalInt open(int broker, Bounds bounds, long nowMs) {
         Link link = link(broker);
+        Check.that(link.askedBytes == 0, "a mirror opens a second fetch to one source broker");
         long wanted = Math.min(link.windowBytes, bounds.memoryBytes() / WINDOWS_PER_BROKER / bounds.brokerCount());
         if (bounds.throttleBytesPerSecond() > 0) {
             wanted = Math.min(wanted, bounds.throttleBytesPerSecond() / THROTTLED_FETCHES_PER_SECOND);

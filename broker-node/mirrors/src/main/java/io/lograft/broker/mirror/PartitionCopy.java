@@ -1,5 +1,6 @@
 package io.lograft.broker.mirror;
 
+import io.lograft.broker.invariant.Check;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.record.ChunkBuilder;
 import java.util.List;
@@ -95,7 +96,10 @@ public final class PartitionCopy {
         switch (event) {
             case CopyEvent.Wanted(boolean isWanted) -> want(isWanted);
             case CopyEvent.Opened own -> open(own, nowMs);
-            case CopyEvent.ReadSent sent -> isReading = true;
+            case CopyEvent.ReadSent sent -> {
+                Check.that(nextRead().isPresent(), "a mirror sends a fetch that is not due");
+                isReading = true;
+            }
             case CopyEvent.Answered(SourceAnswer answer) -> {
                 isReading = false;
                 if (phase == Phase.CHECKING || phase == Phase.COPYING) {
@@ -154,6 +158,7 @@ public final class PartitionCopy {
     }
 
     private void open(CopyEvent.Opened own, long nowMs) {
+        Check.that(!isReading && appendCount == 0, "a mirror reads its log end during a fetch or an append");
         OwnTail tail = own.tail();
         lastEpoch = tail.endOffset() == nextOffset ? lastEpoch : -1;
         opened = own;

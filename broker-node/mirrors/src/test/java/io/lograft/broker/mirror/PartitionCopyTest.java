@@ -3,6 +3,7 @@ package io.lograft.broker.mirror;
 import static io.lograft.record.TransactionMarker.Outcome.ABORT;
 import static io.lograft.record.TransactionMarker.Outcome.COMMIT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.setting.RecordSettingTable;
@@ -55,6 +56,16 @@ class PartitionCopyTest {
                     .as(run)
                     .isTrue();
         }
+    }
+
+    @Test
+    void aSecondFetchOfOnePartitionIsABug() {
+        source.write(3, Compression.NONE);
+        copy.settle();
+        copy.on(new CopyEvent.ReadSent());
+
+        assertThatThrownBy(() -> copy.on(new CopyEvent.ReadSent()))
+                .hasMessage("a mirror sends a fetch that is not due");
     }
 
     @Test

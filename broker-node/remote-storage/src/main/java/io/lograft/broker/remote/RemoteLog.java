@@ -1,5 +1,6 @@
 package io.lograft.broker.remote;
 
+import io.lograft.broker.invariant.Check;
 import io.lograft.broker.log.retention.LocalLog;
 import io.lograft.broker.remote.RemotePhase.Changing;
 import io.lograft.broker.remote.RemotePhase.Committing;
@@ -190,6 +191,10 @@ public final class RemoteLog {
             return Optional.empty();
         }
         if (phase instanceof Committing committing) {
+            Check.equal(
+                    committing.pointer().generation(),
+                    pointer.generation() + 1,
+                    "the generation of a remote log's commit");
             return Optional.of(new RemoteEffect.Commit(committing.pointer()));
         }
         if (policy.givesUp()

@@ -1,5 +1,6 @@
 package io.lograft.broker.queue.partition;
 
+import io.lograft.broker.invariant.Check;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -26,6 +27,8 @@ final class UnstoredChanges {
     private boolean isHeadChanged;
     private long current = 1;
     private long awaited;
+
+    /** Invariant: it never falls, and stays below {@link #current}, whose changes are in no write yet. */
     private long stored;
 
     /** The number that the changes of now belong to. */
@@ -108,6 +111,8 @@ final class UnstoredChanges {
     }
 
     void confirm(long change) {
+        Check.atMost(stored, change, "a queue's writes are confirmed out of order");
+        Check.atMost(change, current - 1, "a queue confirms changes that it has not written");
         stored = change;
     }
 }

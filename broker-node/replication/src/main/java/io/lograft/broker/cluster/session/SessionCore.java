@@ -1,5 +1,6 @@
 package io.lograft.broker.cluster.session;
 
+import io.lograft.broker.invariant.Check;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
@@ -247,6 +248,7 @@ public final class SessionCore {
 
     private void unfence(BrokerImage own, List<SessionEffect> effects) {
         if (!own.isLive()) {
+            Check.atMost(unreported.size(), lostMax, "one command reports too many lost replicas");
             sendOnce(new SessionEffect.SendUnfence(unreported), effects);
         } else if (aim == Aim.REPORT_PART_OF_LOSSES) {
             registerAgain(Aim.PREPARE, "some lost replicas were reported", effects);

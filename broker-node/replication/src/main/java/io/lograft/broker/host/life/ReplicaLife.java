@@ -1,6 +1,7 @@
 package io.lograft.broker.host.life;
 
 import io.lograft.broker.host.life.IdleFiles.Condition;
+import io.lograft.broker.invariant.Check;
 import io.lograft.broker.replica.PartitionConfiguration;
 import io.lograft.broker.replica.runtime.ReplicaSpec;
 import io.lograft.metadata.command.DirectoryId;
@@ -110,6 +111,8 @@ public final class ReplicaLife {
             case LifeEvent.Renamed renamed -> renamed();
         }
         followMetadata(effects);
+        Check.that((state == State.IDLE) == (place == null), "a replica must have a location unless it is IDLE");
+        Check.that(place == null || wanted != null || isDropped, "a replica continues without being assigned here");
     }
 
     private void followMetadata(List<LifeEffect> effects) {
