@@ -1,6 +1,7 @@
 // Turns the failures of brokers and of gRPC into one error.
 
 import { type StatusObject, status } from "@grpc/grpc-js";
+import { readErrorInfo } from "./error-info";
 
 // A missing topic and a damaged batch are left out: waiting does not fix them.
 const RETRIABLE = new Set(
@@ -17,15 +18,41 @@ const CODES_OF_GRPC: Partial<Record<status, string>> = {
   [status.DEADLINE_EXCEEDED]: "REQUEST_TIMED_OUT",
 };
 
+// At these limits a broker refuses a stream before it writes any of its records.
+const ADMISSION_LIMITS = new Set(["publish-streams", "open-calls", "max.connections", "max.connections.per.ip"]);
+
+// What follows the reason, for each remedy. A broker's own advice is for the command line and for bare streams.
+const ADVICE = new Map([
+  ["PROVIDE_CREDENTIALS", "; pass the client's files with connect({ security: DIR }) or LOGRAFT_SECURITY"],
+  ["RESEND_RECORDS", ""], // The publisher opens a new stream by itself.
+]);
+
+/** What a broker sends beside a failure's code and message. Brokers up to 0.5.0 send no reason, remedy or limit. */
+interface FailureFields {
+  reason?: string;
+  remedy?: string;
+  limit?: string;
+  details?: Record<string, string>;
+}
+
 /** A failure, with a `code` from the manual's list of errors, such as "UNKNOWN_TOPIC". */
 export class LograftError extends Error {
   override readonly name = "LograftError";
+  /** What fixes the failure, such as "PROVIDE_CREDENTIALS". It may be empty. */
+  readonly remedy: string;
+  /** The name of the broker's limit that was reached, or empty. */
+  readonly limit: string;
+  readonly details: Readonly<Record<string, string>>;
 
   constructor(
     readonly code: string,
     message: string,
+    { remedy = "", limit = "", details = {} }: FailureFields = {},
   ) {
     super(`${code}: ${message}`);
+    this.remedy = remedy;
+    this.limit = limit;
+    this.details = details;
   }
 
   /** True if the same request may succeed later. */
@@ -36,33 +63,26 @@ export class LograftError extends Error {
 
 /** True if a stream that ended with this error has written nothing: at these limits a broker does not admit it. */
 export function refusesStream(error: unknown): boolean {
-  const limit = /\(limit (publish-streams|open-calls|max\.connections(\.per\.ip)?)\)$/;
-  return error instanceof LograftError && error.code === "BUSY" && limit.test(error.message);
+  return error instanceof LograftError && error.code === "BUSY" && ADMISSION_LIMITS.has(error.limit) && !error.details.may_be_written;
 }
 
 /** True if the broker has retried a record in vain, because its leader takes no new producer. */
 export function refusesProducer(error: LograftError): boolean {
-  return error.code === "BUSY" && error.message.includes("(limit max.producer.states)");
+  return error.code === "BUSY" && error.limit === "max.producer.states";
 }
 
-export function ofFailure(failure: { code: string | number; message: string }): LograftError {
-  return new LograftError(String(failure.code).replace("ERROR_CODE_", ""), inOwnWords(failure.message));
+export function ofFailure(failure: { code: string | number; message: string } & FailureFields): LograftError {
+  const advice = ADVICE.get(failure.remedy ?? "");
+  const message = advice === undefined ? failure.message : (failure.reason || failure.message) + advice;
+  return new LograftError(String(failure.code).replace("ERROR_CODE_", ""), message, failure);
 }
 
 export function ofCall(ended: StatusObject, address: string): LograftError {
-  // The details are a google.rpc.Status. Finding the code in its bytes saves a dependency.
-  const details = ended.metadata?.get("grpc-status-details-bin")[0]?.toString("latin1") ?? "";
-  const reason = /ERROR_CODE_([A-Z_]+)\x12\nlograft\.io/.exec(details);
-  return reason
-    ? new LograftError(reason[1], inOwnWords(ended.details))
-    : new LograftError(CODES_OF_GRPC[ended.code] ?? "UNAVAILABLE", `${address}: ${ended.details}`);
-}
-
-/** Brokers advise users of the command line and of bare streams. This package has other means. */
-function inOwnWords(message: string): string {
-  return message
-    .replace(/; all records of .* on have failed: send them again with another producer or stream/, "")
-    .replace("with --security DIR or LOGRAFT_SECURITY", "with connect({ security: DIR }) or LOGRAFT_SECURITY");
+  const trailer = ended.metadata?.get("grpc-status-details-bin")[0];
+  const info = Buffer.isBuffer(trailer) ? readErrorInfo(trailer) : undefined;
+  if (!info) return new LograftError(CODES_OF_GRPC[ended.code] ?? "UNAVAILABLE", `${address}: ${ended.details}`);
+  const { reason, remedy, limit, ...details } = info.metadata;
+  return ofFailure({ code: info.code, message: ended.details, reason, remedy, limit, details });
 }
 
 /** Passes a LograftError through, and throws anything else, which is no failure of the cluster. */

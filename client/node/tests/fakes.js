@@ -13,7 +13,7 @@ exports.scriptedConnection = (...scripts) => {
     const requests = [];
     const broker = {
       answer: (response) => call.emit("data", response),
-      refuse: (details) => call.emit("error", { details, metadata: { get: () => [Buffer.from("ERROR_CODE_BUSY\x12\nlograft.io")] } }),
+      refuse: (details, data) => call.emit("error", { details, metadata: { get: () => [statusTrailer("BUSY", data)] } }),
       die: (code = status.UNAVAILABLE) => call.emit("error", { code, details: "the broker is gone" }),
     };
     call.write = (request) => {
@@ -29,3 +29,15 @@ exports.scriptedConnection = (...scripts) => {
   const avoided = [];
   return { links, avoided, open: () => unopened.shift(), avoid: (link) => avoided.push(link), warn() {} };
 };
+
+/** Encodes the google.rpc.Status with which a broker ends a call. */
+function statusTrailer(code, metadata = {}) {
+  const field = (number, ...parts) => {
+    const value = Buffer.concat(parts.map((part) => Buffer.from(part)));
+    const size = value.length < 128 ? [value.length] : [(value.length % 128) + 128, value.length >> 7];
+    return Buffer.from([(number << 3) | 2, ...size, ...value]);
+  };
+  const entries = Object.entries(metadata).map(([key, value]) => field(3, field(1, key), field(2, value)));
+  return Buffer.from([8, 8, ...field(3, field(2, field(1, `ERROR_CODE_${code}`), field(2, "lograft.io"), ...entries))]);
+}
+exports.statusTrailer = statusTrailer;

@@ -6,7 +6,7 @@ const { Publisher } = require("../dist/publisher");
 const { scriptedConnection } = require("./fakes");
 
 const MESSAGE = { topic: "orders", value: "x" };
-const refusal = (code, message = "") => ({ failure: { code: `ERROR_CODE_${code}`, message } });
+const refusal = (code, message = "", data = {}) => ({ failure: { code: `ERROR_CODE_${code}`, message, ...data } });
 /** Writes each record at the offset of its sequence, unless that has a refusal. */
 const answers = (refusals = {}) => ({ correlationId, firstSequence, records }, broker) => {
   const results = records.map((_, i) => ({ correlationId: i, partition: 0, offset: firstSequence + i, ...refusals[firstSequence + i] }));
@@ -52,8 +52,9 @@ test("a retriable failure resends from that record on", async () => {
 
 test("a refused record fails alone, without advice about streams", async () => {
   const advice = "no topic; all records of orders from sequence 2 on have failed: send them again with another producer or stream";
+  const stop = refusal("UNKNOWN_TOPIC", advice, { reason: "no topic", remedy: "RESEND_RECORDS" });
 
-  assert.deepEqual(await offsets(scriptedConnection(answers({ 2: refusal("UNKNOWN_TOPIC", advice) })), 3), [1, "UNKNOWN_TOPIC: no topic", 3]);
+  assert.deepEqual(await offsets(scriptedConnection(answers({ 2: stop })), 3), [1, "UNKNOWN_TOPIC: no topic", 3]);
 });
 
 test("records after a refusal take a new stream", async () => {
@@ -87,7 +88,7 @@ test("a record that runs out of time may be written", async () => {
 });
 
 test("a record whose stream is refused is not written", async () => {
-  const refused = (limit) => offsets(scriptedConnection((_, broker) => broker.refuse(`full (limit ${limit})`)), 1, { retries: false });
+  const refused = (limit) => offsets(scriptedConnection((_, broker) => broker.refuse("full", { limit })), 1, { retries: false });
 
   assert.match((await refused("publish-streams"))[0], /^BUSY/);
   assert.match((await refused("request-memory"))[0], /^OUTCOME_UNKNOWN/);
@@ -105,7 +106,7 @@ test("with the default timeout, sequences mark the name as temporary", async () 
 
 test("a record of a refused producer is not written, unless it was sent before", async () => {
   const [first, options] = [0x3a5c_8000_0001, { timeoutMs: 120_000 }];
-  const refuses = answers({ [first]: refusal("BUSY", "full (limit max.producer.states)") });
+  const refuses = answers({ [first]: refusal("BUSY", "full", { limit: "max.producer.states" }) });
 
   const [refused, other] = await offsets(scriptedConnection(refuses, answers()), 2, options);
   assert.match(refused, /^BUSY/);

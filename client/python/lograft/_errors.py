@@ -1,9 +1,12 @@
 """Turns the failures of brokers and of gRPC into one exception."""
 
-import re
+from __future__ import annotations
+
+from collections.abc import Mapping
 
 import grpc
 
+from ._error_info import read_error_info
 from .v1 import common_pb2
 
 _PREFIX = "ERROR_CODE_"
@@ -19,7 +22,7 @@ _RETRIABLE = frozenset(
 )
 
 # At these limits a broker refuses a stream before it writes any of its records.
-_ADMISSION_LIMIT = re.compile(r"\(limit (publish-streams|open-calls|max\.connections(\.per\.ip)?)\)$")
+_ADMISSION_LIMITS = frozenset(["publish-streams", "open-calls", "max.connections", "max.connections.per.ip"])
 
 _CODES_OF_GRPC = {
     "UNAUTHENTICATED": "UNAUTHENTICATED",
@@ -28,20 +31,28 @@ _CODES_OF_GRPC = {
     "DEADLINE_EXCEEDED": "REQUEST_TIMED_OUT",
 }
 
-# Brokers advise users of the command line and of bare streams. This package has other means.
-_ADVICE = (
-    (re.compile(r"; all records of .* on have failed: send them again with another producer or stream"), ""),
-    (re.compile(r"with --security DIR or LOGRAFT_SECURITY"), "with connect(security=DIR) or LOGRAFT_SECURITY"),
-)
+# What follows the reason, for each remedy. A broker's own advice is for the command line and for bare streams.
+_ADVICE = {
+    "PROVIDE_CREDENTIALS": "; pass the client's files with connect(security=DIR) or LOGRAFT_SECURITY",
+    "RESEND_RECORDS": "",  # The publisher opens a new stream by itself.
+}
 
 
 class LograftError(Exception):
-    """A failure, with a `code` from the manual's list of errors, such as "UNKNOWN_TOPIC"."""
+    """A failure, with a `code` from the manual's list of errors, such as "UNKNOWN_TOPIC".
 
-    def __init__(self, code: str, message: str) -> None:
+    `remedy`, `limit` and `details` are the data that the broker sent beside the message. They may be empty.
+    """
+
+    def __init__(
+        self, code: str, message: str, *, remedy: str = "", limit: str = "", details: Mapping[str, str] | None = None
+    ) -> None:
         super().__init__(code, message)
         self.code = code
         self.message = message
+        self.remedy = remedy
+        self.limit = limit
+        self.details = dict(details or {})
 
     def __str__(self) -> str:
         return f"{self.code}: {self.message}"
@@ -54,30 +65,31 @@ class LograftError(Exception):
 
 def refuses_stream(error: LograftError) -> bool:
     """True if a stream that ended with this error has written nothing."""
-    return error.code == "BUSY" and bool(_ADMISSION_LIMIT.search(error.message))
+    return error.code == "BUSY" and error.limit in _ADMISSION_LIMITS and "may_be_written" not in error.details
 
 
 def refuses_producer(error: LograftError) -> bool:
     """True if the broker has retried a record in vain, because its leader takes no new producer."""
-    return error.code == "BUSY" and "(limit max.producer.states)" in error.message
+    return error.code == "BUSY" and error.limit == "max.producer.states"
 
 
 def of_failure(failure: common_pb2.Failure) -> LograftError:
     known = common_pb2.DESCRIPTOR.enum_types_by_name["ErrorCode"].values_by_number.get(failure.code)
     code = known.name.removeprefix(_PREFIX) if known else f"ERROR_{failure.code}"
-    return LograftError(code, _in_own_words(failure.message))
+    return _with_advice(code, failure)
 
 
 def of_call(error: grpc.RpcError, address: str) -> LograftError:
-    # The details are a google.rpc.Status. Finding the code in its bytes saves a dependency.
-    details = dict(error.trailing_metadata() or ()).get("grpc-status-details-bin", b"")
-    reason = re.search(rb"ERROR_CODE_([A-Z_]+)\x12\x0alograft\.io", details)
-    if reason:
-        return LograftError(reason.group(1).decode(), _in_own_words(error.details()))
-    return LograftError(_CODES_OF_GRPC.get(error.code().name, "UNAVAILABLE"), f"{address}: {error.details()}")
+    info = read_error_info(dict(error.trailing_metadata() or ()).get("grpc-status-details-bin", b""))
+    if info is None:
+        return LograftError(_CODES_OF_GRPC.get(error.code().name, "UNAVAILABLE"), f"{address}: {error.details()}")
+    code, details = info
+    reason, remedy, limit = (details.pop(name, "") for name in ("reason", "remedy", "limit"))
+    failure = common_pb2.Failure(message=error.details(), reason=reason, remedy=remedy, limit=limit, details=details)
+    return _with_advice(code.removeprefix(_PREFIX), failure)
 
 
-def _in_own_words(message: str) -> str:
-    for advice, own in _ADVICE:
-        message = advice.sub(own, message)
-    return message
+def _with_advice(code: str, failure: common_pb2.Failure) -> LograftError:
+    advice = _ADVICE.get(failure.remedy)
+    message = failure.message if advice is None else (failure.reason or failure.message) + advice
+    return LograftError(code, message, remedy=failure.remedy, limit=failure.limit, details=failure.details)

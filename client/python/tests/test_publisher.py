@@ -26,8 +26,8 @@ def answers(refusals=None):
     return script
 
 
-def refusal(code, message=""):
-    return log.PublishResponse(failure=common.Failure(code=f"ERROR_CODE_{code}", message=message))
+def refusal(code, message="", **data):
+    return log.PublishResponse(failure=common.Failure(code=f"ERROR_CODE_{code}", message=message, **data))
 
 
 def sent(link):
@@ -83,7 +83,8 @@ class PublisherTest(unittest.TestCase):
 
     def test_a_refused_record_fails_alone_and_flush_reports_it_once(self):
         advice = "no topic; all records of orders from sequence 2 on have failed: send them again with another producer or stream"
-        connection = ScriptedConnection(answers({2: refusal("UNKNOWN_TOPIC", advice)}), answers())
+        stop = refusal("UNKNOWN_TOPIC", advice, reason="no topic", remedy="RESEND_RECORDS")
+        connection = ScriptedConnection(answers({2: stop}), answers())
         before, refused, after = self.publish(connection, 3)
 
         self.assertRaisesRegex(LograftError, "UNKNOWN_TOPIC", self.publisher.flush)
@@ -121,7 +122,7 @@ class PublisherTest(unittest.TestCase):
     def test_a_record_whose_stream_is_refused_is_not_written(self):
         def refuses(requests):
             next(requests)
-            raise LograftError("BUSY", "too many (limit publish-streams)")
+            raise LograftError("BUSY", "too many", limit="publish-streams")
 
         def dies(requests):
             next(requests)
@@ -134,7 +135,7 @@ class PublisherTest(unittest.TestCase):
 
     def test_a_record_of_a_refused_producer_is_not_written_unless_it_was_sent_before(self):
         first = 0x3A5C_8000_0001
-        refuses = answers({first: refusal("BUSY", "full (limit max.producer.states)")})
+        refuses = answers({first: refusal("BUSY", "full", limit="max.producer.states")})
         times_out = answers({first: refusal("REQUEST_TIMED_OUT")})
 
         _, other = self.publish(ScriptedConnection(refuses, answers()), 2, timeout=120.0)

@@ -31,6 +31,7 @@ import io.lograft.cli.transaction.TransactionCommand;
 import io.lograft.client.Acks;
 import io.lograft.client.Credentials;
 import io.lograft.client.LograftException;
+import io.lograft.model.Failure;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -45,8 +46,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -78,9 +77,6 @@ public final class Main implements Callable<Integer> {
     static final int WRONG_USAGE = 2;
     /** The one that has to know all others. */
     private static final String COMPLETION = "completion";
-
-    private static final Pattern REFUSED =
-            Pattern.compile("UNAVAILABLE: no broker could answer; the last one asked, (\\S+): .*Connection refused.*");
 
     @Option(
             names = {"--bootstrap", "-b"},
@@ -124,6 +120,7 @@ public final class Main implements Callable<Integer> {
     private final ConnectionNotes notes = new ConnectionNotes();
     private Optional<Credentials> credentials = Optional.empty();
     private ToolFormat tool = ToolFormat.NONE;
+    private Optional<CliFailure> printedFailure = Optional.empty();
     private TableEngine tables = TableEngine.MISSING;
 
     Main(Map<String, String> environment, ResultStream out, PrintStream err, GracefulExit end) {
@@ -204,11 +201,26 @@ public final class Main implements Callable<Integer> {
             ToolFormat tool,
             ResultStream out,
             PrintStream err) {
+        return runNested(args, environment, credentials, tool, out, err).status();
+    }
+
+    /** How a command line ended: its exit status, and the failure that it printed, if any. */
+    public record Exit(int status, Optional<CliFailure> failure) {}
+
+    /** Runs a command line on behalf of another command, which needs to know why it failed. */
+    public static Exit runNested(
+            String[] args,
+            Map<String, String> environment,
+            Credentials credentials,
+            ToolFormat tool,
+            ResultStream out,
+            PrintStream err) {
         try (GracefulExit end = new GracefulExit()) {
             Main main = new Main(environment, out, new TextStream(err), end);
             main.credentials = Optional.of(credentials);
             main.tool = tool;
-            return main.execute(args);
+            int status = main.execute(args);
+            return new Exit(status, main.printedFailure);
         }
     }
 
@@ -354,46 +366,47 @@ public final class Main implements Callable<Integer> {
     }
 
     private int onFailure(Exception e) {
-        err.println("error: " + describe(e));
-        return e instanceof CliFailure failure && failure.code().equals(CliFailure.USAGE) ? WRONG_USAGE : FAILED;
+        CliFailure failure = describe(e);
+        printedFailure = Optional.of(failure);
+        err.println("error: " + failure.code() + ": " + oneLine(failure.getMessage()));
+        return failure.code().equals(CliFailure.USAGE) ? WRONG_USAGE : FAILED;
     }
 
-    private String describe(Exception e) {
-        if (e instanceof LograftException failure) {
-            String message = oneLine(failure.getMessage());
-            if (isNoBrokerListening(message)) {
-                return "UNAVAILABLE: " + oneLine(context().choice().noBrokerAdvice());
-            }
-            return isOtherPort(message)
-                    ? "UNAVAILABLE: " + context().bootstrap()
+    private CliFailure describe(Exception e) {
+        return switch (e) {
+            case CliFailure failure -> failure;
+            case LograftException thrown -> advise(thrown.failure());
+            case IOException failed -> new CliFailure("STORAGE_ERROR", FileTrouble.text(failed));
+            case UncheckedIOException failed -> describe(failed.getCause());
+            default -> new CliFailure("INTERNAL", e.toString());
+        };
+    }
+
+    /** Words the remedy of an SDK failure for the command line. A broker's own advice names its options already. */
+    private CliFailure advise(Failure failure) {
+        if (isNoBrokerListening(failure)) {
+            return new CliFailure("UNAVAILABLE", context().choice().noBrokerAdvice());
+        }
+        if (isOtherPort(String.valueOf(failure.message()))) {
+            return new CliFailure(
+                    "UNAVAILABLE",
+                    context().bootstrap()
                             + " is not the gRPC port of a broker (7400 by default), or the broker is older than this"
-                            + " command: "
-                            + failure.reason()
-                    : message;
+                            + " command: " + failure.message());
         }
-        if (e instanceof CliFailure failure) {
-            return failure.code() + ": " + oneLine(failure.getMessage());
-        }
-        if (e instanceof IOException trouble) {
-            return "STORAGE_ERROR: " + oneLine(FileTrouble.text(trouble));
-        }
-        if (e instanceof UncheckedIOException trouble) {
-            return "STORAGE_ERROR: " + oneLine(FileTrouble.text(trouble.getCause()));
-        }
-        return "INTERNAL: " + oneLine(e.toString());
+        return new CliFailure(failure.code().name(), failure.message());
     }
 
     /** Commands also connect to other clusters, and to brokers that the cluster has named. */
-    private boolean isNoBrokerListening(String message) {
-        Matcher refused = REFUSED.matcher(message);
+    private boolean isNoBrokerListening(Failure failure) {
         return credentials.isEmpty()
-                && refused.matches()
+                && failure.remedy() == Failure.Remedy.START_BROKER
                 && Stream.of(context().bootstrap().split(",", -1))
                         .map(String::strip)
-                        .anyMatch(refused.group(1)::equals);
+                        .anyMatch(address -> address.equals(failure.details().get(Failure.ADDRESS)));
     }
 
-    /** Recognises the errors that a client gets from the Raft port and the HTTP port. */
+    /** Recognises the texts that gRPC gives a client for responses from the Raft port and the HTTP port. */
     private static boolean isOtherPort(String message) {
         return message.contains("Method not found: lograft.") || message.contains("frame was not SETTINGS");
     }

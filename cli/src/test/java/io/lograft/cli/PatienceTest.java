@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.app.member.BrokerReadiness;
+import io.lograft.broker.http.StartupWait;
+import io.lograft.cli.local.ReadyProbe;
 import io.lograft.cli.local.StartProgress;
 import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
@@ -11,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class PatienceTest {
@@ -63,17 +66,25 @@ class PatienceTest {
     @Test
     void aStartingBrokerMakesProgressByNewStatesAndByWorkOfItsOwn() {
         StartProgress start = new StartProgress();
-        assertThat(start.observe(BrokerReadiness.RECOVERING, Duration.ofSeconds(1)))
+        assertThat(start.observe(
+                        new ReadyProbe.Readiness(BrokerReadiness.RECOVERING, Set.of(StartupWait.LOG_RECOVERY)),
+                        Duration.ofSeconds(1)))
                 .isTrue();
-        assertThat(start.observe(BrokerReadiness.RECOVERING, Duration.ofMillis(1_500)))
+        assertThat(start.observe(
+                        new ReadyProbe.Readiness(BrokerReadiness.RECOVERING, Set.of(StartupWait.LOG_RECOVERY)),
+                        Duration.ofMillis(1_500)))
                 .isFalse();
-        assertThat(start.observe(BrokerReadiness.RECOVERING, Duration.ofSeconds(2)))
+        assertThat(start.observe(
+                        new ReadyProbe.Readiness(BrokerReadiness.RECOVERING, Set.of(StartupWait.LOG_RECOVERY)),
+                        Duration.ofSeconds(2)))
                 .isTrue();
-        assertThat(start.observe("no session with the controller", Duration.ofSeconds(2)))
+        assertThat(start.observe(
+                        new ReadyProbe.Readiness("no session with the controller", Set.of()), Duration.ofSeconds(2)))
                 .isTrue();
-        assertThat(start.observe("fenced by the controller", Duration.ofSeconds(2)))
+        assertThat(start.observe(new ReadyProbe.Readiness("fenced by the controller", Set.of()), Duration.ofSeconds(2)))
                 .isTrue();
-        assertThat(start.observe("no session with the controller", Duration.ofSeconds(90)))
+        assertThat(start.observe(
+                        new ReadyProbe.Readiness("no session with the controller", Set.of()), Duration.ofSeconds(90)))
                 .as("it goes round in circles")
                 .isFalse();
     }

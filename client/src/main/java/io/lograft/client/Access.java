@@ -109,7 +109,22 @@ public final class Access {
      * @param host the user's IP address; empty for that of this client
      */
     public Explanation explain(String user, Operation operation, Resource resource, String host) {
-        ExplainAccessResponse answer = calls.ask(
+        ExplainAccessResponse answer = explainAccess(user, operation, resource, host);
+        return new Explanation(
+                answer.getAllowed(), answer.getEnforced(), answer.getReason(), List.copyOf(answer.getNearMissesList()));
+    }
+
+    /**
+     * Returns whether the user is among {@code super.users}, and not blocked. A broker up to 0.5.0 does not report
+     * that, so there every user who may alter the cluster counts as one.
+     */
+    public boolean isSuperUser(String user) {
+        ExplainAccessResponse response = explainAccess(user, Operation.ALTER, Resource.CLUSTER, "");
+        return response.hasSuperUser() ? response.getSuperUser() : response.getAllowed();
+    }
+
+    private ExplainAccessResponse explainAccess(String user, Operation operation, Resource resource, String host) {
+        return calls.ask(
                 SecurityServiceGrpc.getExplainAccessMethod(),
                 ExplainAccessRequest.newBuilder()
                         .setUser(user)
@@ -117,8 +132,6 @@ public final class Access {
                         .setResource(resource.toString())
                         .setHost(host)
                         .build());
-        return new Explanation(
-                answer.getAllowed(), answer.getEnforced(), answer.getReason(), List.copyOf(answer.getNearMissesList()));
     }
 
     /** The security state of each live broker that answers. */

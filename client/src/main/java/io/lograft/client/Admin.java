@@ -479,7 +479,7 @@ public final class Admin implements QueueTopics {
         Calls.Reply<Long> reply =
                 session.transfers().append(partition, batches, timeoutMs).join();
         if (reply.failure() != null) {
-            throw new LograftException(reply.failure().code(), reply.failure().message());
+            throw new LograftException(reply.failure());
         }
         return reply.answer();
     }

@@ -5,6 +5,7 @@ import io.lograft.client.core.RetryRule;
 import io.lograft.client.transport.Calls;
 import io.lograft.client.transport.Session;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FutureErrors;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -75,8 +76,8 @@ final class AdminCalls {
         try {
             return future.join();
         } catch (CompletionException e) {
-            if (e.getCause() instanceof LograftException failure) {
-                throw new LograftException(failure.code(), failure.reason(), failure);
+            if (FutureErrors.unwrap(e) instanceof LograftException failure) {
+                throw new LograftException(failure.failure(), failure);
             }
             throw e;
         }

@@ -1,7 +1,6 @@
 package io.lograft.client;
 
 import io.lograft.client.transport.Calls;
-import io.lograft.client.transport.WireFailures;
 import io.lograft.model.AddressText;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.OffsetGaps;
@@ -40,7 +39,7 @@ final class AdminReplies {
     private AdminReplies() {}
 
     static LograftException exception(Failure failure) {
-        return new LograftException(ErrorCodes.fromProto(failure.getCode()), failure.getMessage());
+        return new LograftException(ErrorCodes.read(failure));
     }
 
     static TopicListing listing(TopicSummary topic) {
@@ -235,7 +234,7 @@ final class AdminReplies {
         if (results.isEmpty()) {
             return new io.lograft.model.Failure(ErrorCode.INTERNAL, "the broker sent an empty response");
         }
-        return results.get(0).hasFailure() ? WireFailures.read(results.get(0).getFailure()) : null;
+        return results.get(0).hasFailure() ? ErrorCodes.read(results.get(0).getFailure()) : null;
     }
 
     static CreateTopicsRequest creation(NewTopic topic) {
@@ -261,7 +260,7 @@ final class AdminReplies {
     static io.lograft.model.Failure refusal(DeleteRecordsResponse reply) {
         for (RecordDeletionResult result : reply.getResultsList()) {
             if (result.hasFailure()) {
-                return WireFailures.read(result.getFailure());
+                return ErrorCodes.read(result.getFailure());
             }
         }
         return null;
@@ -278,8 +277,7 @@ final class AdminReplies {
     /** Ends a call with its answer in the words of the API, or with its failure. */
     static <R, T> void finish(CompletableFuture<T> done, Calls.Reply<R> reply, Function<R, T> decode) {
         if (reply.failure() != null) {
-            done.completeExceptionally(
-                    new LograftException(reply.failure().code(), reply.failure().message()));
+            done.completeExceptionally(new LograftException(reply.failure()));
             return;
         }
         try {

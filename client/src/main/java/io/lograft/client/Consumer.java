@@ -427,7 +427,7 @@ public final class Consumer implements AutoCloseable {
             offsets.keySet().forEach(partition -> group().checkKnown(partition));
             Failure failure = group().send(offsets, requestTimeoutMs).join();
             if (failure != null) {
-                throw new LograftException(failure.code(), failure.message());
+                throw new LograftException(failure);
             }
         } finally {
             leave();
@@ -448,7 +448,7 @@ public final class Consumer implements AutoCloseable {
         try {
             return group().send(offsets, requestTimeoutMs).thenAccept(failure -> {
                 if (failure != null) {
-                    throw new LograftException(failure.code(), failure.message());
+                    throw new LograftException(failure);
                 }
             });
         } finally {
@@ -486,7 +486,7 @@ public final class Consumer implements AutoCloseable {
      * throw for it, because the consumer retries. Empty once reading works again.
      */
     public Optional<LograftException> readFailure(TopicPartition partition) {
-        return runtime.readFailure(partition).map(failure -> new LograftException(failure.code(), failure.message()));
+        return runtime.readFailure(partition).map(failure -> new LograftException(failure));
     }
 
     /**

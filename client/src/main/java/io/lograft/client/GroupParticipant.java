@@ -173,7 +173,7 @@ final class GroupParticipant {
             runtime.pollStarted();
         }
         if (failure != null) {
-            throw new LograftException(failure.code(), failure.message());
+            throw new LograftException(failure);
         }
         if (autoCommitNs > 0 && System.nanoTime() - autoCommitDueNs >= 0) {
             autoCommitDueNs = System.nanoTime() + autoCommitNs;
@@ -402,7 +402,7 @@ final class GroupParticipant {
         Calls.Reply<MemberPort.Committer> reply = runtime.transactionCommitter(idsOf(partitions), requestTimeoutMs)
                 .join();
         if (reply.failure() != null) {
-            throw new LograftException(reply.failure().code(), reply.failure().message());
+            throw new LograftException(reply.failure());
         }
         MemberPort.Committer member = reply.answer();
         // The coordinator would take the offsets as an outsider's, without any fencing.
@@ -422,7 +422,7 @@ final class GroupParticipant {
         Calls.Reply<GroupOffsets> reply =
                 runtime.committed(idsOf(stable), requestTimeoutMs).join();
         if (reply.failure() != null) {
-            throw new LograftException(reply.failure().code(), reply.failure().message());
+            throw new LograftException(reply.failure());
         }
         return reply.answer();
     }

@@ -1,6 +1,7 @@
 package io.lograft.client;
 
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 
 /**
  * A call failed, and sending it again by hand would not have helped at that moment. {@link #code()} says why, in the
@@ -19,30 +20,40 @@ import io.lograft.model.ErrorCode;
  * <p>Immutable; may be passed between threads.
  */
 public sealed class LograftException extends RuntimeException permits TransactionException {
-    private static final long serialVersionUID = 1L;
+    private static final long serialVersionUID = 2L;
 
-    private final ErrorCode code;
-    private final String reason;
+    private final Failure failure;
 
     public LograftException(ErrorCode code, String message) {
-        super(code + ": " + message);
-        this.code = code;
-        this.reason = message;
+        this(new Failure(code, message));
     }
 
     public LograftException(ErrorCode code, String message, Throwable cause) {
-        super(code + ": " + message, cause);
-        this.code = code;
-        this.reason = message;
+        this(new Failure(code, message), cause);
+    }
+
+    public LograftException(Failure failure) {
+        super(failure.toString());
+        this.failure = failure;
+    }
+
+    public LograftException(Failure failure, Throwable cause) {
+        super(failure.toString(), cause);
+        this.failure = failure;
+    }
+
+    /** Returns the failure with its remedy, limit and details. Decide by these, and never by the message. */
+    public Failure failure() {
+        return failure;
     }
 
     /** Why the call failed. */
     public ErrorCode code() {
-        return code;
+        return failure.code();
     }
 
     /** The message without the code. */
     public String reason() {
-        return reason;
+        return failure.message();
     }
 }

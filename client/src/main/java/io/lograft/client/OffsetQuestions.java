@@ -56,7 +56,7 @@ final class OffsetQuestions {
         Calls.Reply<ClusterView> reply =
                 session.awaitTopic(topic, waitMs, waitMs).join();
         if (reply.failure() != null && reply.answer().isEmpty()) {
-            throw new LograftException(reply.failure().code(), reply.failure().message());
+            throw new LograftException(reply.failure());
         }
         return reply.answer()
                 .topic(topic)
@@ -90,7 +90,7 @@ final class OffsetQuestions {
                 .find(partition, place, isolation, requestTimeoutMs)
                 .join();
         if (reply.failure() != null) {
-            throw new LograftException(reply.failure().code(), reply.failure().message());
+            throw new LograftException(reply.failure());
         }
         return reply.answer();
     }
@@ -112,7 +112,7 @@ final class OffsetQuestions {
         Calls.Reply<Map<TopicPartition, OffsetLookup.Answer>> reply =
                 session.offsets().ask(questions, requestTimeoutMs).join();
         if (reply.failure() != null) {
-            throw new LograftException(reply.failure().code(), reply.failure().message());
+            throw new LograftException(reply.failure());
         }
         return reply.answer();
     }
@@ -147,8 +147,7 @@ final class OffsetQuestions {
                     .await(view -> !view.isEmpty(), requestTimeoutMs)
                     .join();
             if (reply.failure() != null) {
-                throw new LograftException(
-                        reply.failure().code(), reply.failure().message());
+                throw new LograftException(reply.failure());
             }
         }
     }

@@ -180,7 +180,7 @@ public final class Producer implements AutoCloseable {
         runtime.holdUps()
                 .completeOnTimeout(Map.of(), 1, TimeUnit.SECONDS)
                 .join()
-                .forEach((partition, why) -> reasons.put(partition, new LograftException(why.code(), why.message())));
+                .forEach((partition, why) -> reasons.put(partition, new LograftException(why)));
         return reasons;
     }
 

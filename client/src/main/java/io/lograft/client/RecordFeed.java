@@ -115,8 +115,7 @@ final class RecordFeed {
 
     private static void throwIfFailed(ConsumerPartition partition) {
         if (partition.failure() != null) {
-            throw new LograftException(
-                    partition.failure().code(), partition.failure().message());
+            throw new LograftException(partition.failure());
         }
     }
 
@@ -207,7 +206,7 @@ final class RecordFeed {
         if (isOnce) {
             finishChunk();
         }
-        throw new LograftException(failure.code(), failure.message());
+        throw new LograftException(failure);
     }
 
     private void finishChunk() {

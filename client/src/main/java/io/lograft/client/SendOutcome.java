@@ -39,7 +39,7 @@ interface SendOutcome extends RecordOutcome {
         @Override
         public void failed(Failure failure) {
             counts.addFailed(failure.code());
-            completeExceptionally(new LograftException(failure.code(), failure.message()));
+            completeExceptionally(new LograftException(failure));
         }
     }
 
@@ -74,7 +74,7 @@ interface SendOutcome extends RecordOutcome {
         @Override
         public void failed(Failure failure) {
             counts.addFailed(failure.code());
-            call(null, new LograftException(failure.code(), failure.message()));
+            call(null, new LograftException(failure));
         }
 
         private void call(RecordMetadata written, LograftException failure) {

@@ -5,6 +5,7 @@ import static io.lograft.client.AdminCalls.join;
 
 import io.lograft.client.transport.Calls;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FutureErrors;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.AddPartitionsRequest;
 import io.lograft.proto.v1.AddPartitionsResponse;
@@ -73,8 +74,8 @@ final class TopicCalls {
     /** False if the call is refused with this code. Any other failure stays one. */
     private static CompletableFuture<Boolean> isDone(CompletableFuture<?> call, ErrorCode refusal) {
         return call.thenApply(answer -> true)
-                .exceptionallyCompose(
-                        failure -> failure.getCause() instanceof LograftException refused && refused.code() == refusal
+                .exceptionallyCompose(failure ->
+                        FutureErrors.unwrap(failure) instanceof LograftException refused && refused.code() == refusal
                                 ? CompletableFuture.completedFuture(false)
                                 : CompletableFuture.failedFuture(failure));
     }

@@ -6,7 +6,6 @@ import io.lograft.client.core.RetryRule;
 import io.lograft.client.transport.Calls;
 import io.lograft.client.transport.LeaderQuestion;
 import io.lograft.client.transport.Session;
-import io.lograft.client.transport.WireFailures;
 import io.lograft.client.transport.group.Coordinator;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
@@ -22,6 +21,7 @@ import io.lograft.proto.v1.ListTransactionsResponse;
 import io.lograft.proto.v1.TopicPartitions;
 import io.lograft.proto.v1.TransactionServiceGrpc;
 import io.lograft.proto.v1.TransactionStatus;
+import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.WireBytes;
 import io.lograft.wire.WirePartitions;
 import java.time.Duration;
@@ -137,7 +137,7 @@ public final class TransactionAdmin {
                 GroupServiceGrpc.getDescribeGroupsMethod(),
                 DescribeGroupsRequest.newBuilder().addGroupIds(groupId).build(),
                 answer -> answer.getGroups(0).hasFailure()
-                        ? WireFailures.read(answer.getGroups(0).getFailure())
+                        ? ErrorCodes.read(answer.getGroups(0).getFailure())
                         : null);
         ClusterView view = view();
         return answer(Coordinator.ofGroup(session, groupId).askAsOperator(question, timeoutMs))
@@ -163,7 +163,7 @@ public final class TransactionAdmin {
     private static <R> R answer(CompletableFuture<Calls.Reply<R>> pending) {
         Calls.Reply<R> reply = pending.join();
         if (reply.failure() != null) {
-            throw new LograftException(reply.failure().code(), reply.failure().message());
+            throw new LograftException(reply.failure());
         }
         return reply.answer();
     }

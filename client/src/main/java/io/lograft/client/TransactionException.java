@@ -43,7 +43,7 @@ public final class TransactionException extends LograftException {
     private final Remedy remedy;
 
     private TransactionException(Failure failure, Remedy remedy, String advice) {
-        super(failure.code(), failure.message() + "; " + advice);
+        super(failure.withAdvice(advice));
         this.remedy = remedy;
     }
 

@@ -77,7 +77,7 @@ public final class TransactionalProducer implements AutoCloseable {
                 session, Objects.requireNonNull(transactionalId, "transactionalId"), requestTimeoutMs);
         Calls.Reply<ProducerIdentity> first = calls.init(transactionTimeoutMs, null);
         if (first.failure() != null) {
-            throw new LograftException(first.failure().code(), first.failure().message());
+            throw new LograftException(first.failure());
         }
         this.identity = first.answer();
         this.producer = new Producer(session, options, "", transactionalId);
@@ -111,7 +111,7 @@ public final class TransactionalProducer implements AutoCloseable {
                 if (failure == null) {
                     written.complete(metadata);
                 } else {
-                    failed.compareAndSet(null, new Failure(failure.code(), failure.reason()));
+                    failed.compareAndSet(null, failure.failure());
                     written.completeExceptionally(failure);
                 }
             });
@@ -181,7 +181,7 @@ public final class TransactionalProducer implements AutoCloseable {
                     new MemberPort.Committer(member.memberId(), member.instanceId(), member.generation()),
                     points);
         } catch (LograftException e) {
-            return new Failure(e.code(), e.reason());
+            return e.failure();
         }
     }
 

@@ -5,6 +5,7 @@ import static io.lograft.client.AdminCalls.once;
 
 import io.lograft.client.transport.Calls;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FutureErrors;
 import io.lograft.proto.v1.AddVoterRequest;
 import io.lograft.proto.v1.AdminServiceGrpc;
 import io.lograft.proto.v1.ChangeQuorumResponse;
@@ -66,10 +67,10 @@ final class VoterCalls {
     private static CompletableFuture<Boolean> made(
             CompletableFuture<QuorumDescription.Change> change, ErrorCode madeAlready) {
         return change.thenApply(done -> true)
-                .exceptionallyCompose(failure ->
-                        failure.getCause() instanceof LograftException refused && refused.code() == madeAlready
-                                ? CompletableFuture.completedFuture(true)
-                                : CompletableFuture.failedFuture(failure));
+                .exceptionallyCompose(failure -> FutureErrors.unwrap(failure) instanceof LograftException refused
+                                && refused.code() == madeAlready
+                        ? CompletableFuture.completedFuture(true)
+                        : CompletableFuture.failedFuture(failure));
     }
 
     CompletableFuture<QuorumDescription.Change> transferTo(int brokerId, Duration timeout) {

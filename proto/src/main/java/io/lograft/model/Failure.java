@@ -1,13 +1,130 @@
 package io.lograft.model;
 
+import java.io.Serializable;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
 /**
- * Why something was refused or did not succeed, as a value. The SDK and the brokers share it.
+ * Why something was refused or did not succeed, as a value. The SDK and the brokers share it. The message is for
+ * people. Programs decide by the code, the remedy, the limit and the details.
  *
  * @param message one sentence for a person, with the values that matter
+ * @param reason the message without the advice on its remedy, for a caller that gives its own advice
+ * @param limit the name of the broker's limit that was reached, or empty
+ * @param details further values by name, such as {@link #DIVERGING_OFFSET}
  */
-public record Failure(ErrorCode code, String message) {
+public record Failure(
+        ErrorCode code, String message, String reason, Remedy remedy, String limit, Map<String, String> details)
+        implements Serializable {
+    /** The detail with the address that the SDK tried last, if no broker could answer. */
+    public static final String ADDRESS = "address";
+
+    /** The detail of {@code LOG_TRUNCATED} with the partition's number. */
+    public static final String PARTITION = "partition";
+
+    /** The detail of {@code LOG_TRUNCATED} with the first offset that differs from what the consumer read. */
+    public static final String DIVERGING_OFFSET = "diverging_offset";
+
+    /** The detail of {@code UNKNOWN_GROUP} with the time since the group's offsets expired, if that is known. */
+    public static final String EXPIRED_AGO_MS = "expired_ago_ms";
+
+    /** The detail that is present if the limit {@code publish-streams} ended a stream that had begun to write. */
+    public static final String MAY_BE_WRITTEN = "may_be_written";
+
+    private static final String TOPIC_ID = "topic_id";
+    private static final String DENIAL = "denial";
+
+    /** What fixes a failure, where the instructions differ from one kind of client to another. */
+    public enum Remedy {
+        /** There is no such remedy, or the broker did not send one that this version knows. */
+        NONE,
+        /** Connect with TLS and a certificate, password or token. */
+        PROVIDE_CREDENTIALS,
+        /** A named producer has stopped. Send the failed records again with a new producer or stream. */
+        RESEND_RECORDS,
+        /** The connection was refused. Start a broker, or correct the address. Only the SDK sets this. */
+        START_BROKER;
+
+        /** Returns the remedy with this name on the wire, or {@link #NONE} if the name is unknown. */
+        public static Remedy ofWireName(String name) {
+            return Stream.of(values())
+                    .filter(remedy -> remedy.name().equals(name))
+                    .findAny()
+                    .orElse(NONE);
+        }
+
+        /** Returns the name on the wire, which is empty for {@link #NONE}. */
+        public String wireName() {
+            return this == NONE ? "" : name();
+        }
+    }
+
+    public Failure {
+        details = Map.copyOf(details);
+    }
+
+    /** Creates a failure without a remedy, a limit or details. */
+    public Failure(ErrorCode code, String message) {
+        this(code, message, message, Remedy.NONE, "", Map.of());
+    }
+
     public static Failure unauthenticated(String message) {
         return new Failure(ErrorCode.UNAUTHENTICATED, message);
+    }
+
+    /**
+     * Creates a denial for a user who may not learn the topic's name. A client that knows it calls {@link #naming}.
+     *
+     * @param denial who may not do what, without the topic
+     */
+    public static Failure ofHiddenTopic(ErrorCode code, String denial, TopicId id) {
+        return new Failure(code, denial + " " + id.inDenial())
+                .withDetail(DENIAL, denial)
+                .withDetail(TOPIC_ID, id);
+    }
+
+    public Optional<String> detail(String name) {
+        return Optional.ofNullable(details.get(name));
+    }
+
+    public Failure withCode(ErrorCode other) {
+        return new Failure(other, message, reason, remedy, limit, details);
+    }
+
+    public Failure withRemedy(Remedy other) {
+        return new Failure(code, message, reason, other, limit, details);
+    }
+
+    public Failure withLimit(String name) {
+        return new Failure(code, message, reason, remedy, name, details);
+    }
+
+    public Failure withDetail(String name, Object value) {
+        Map<String, String> extended = new HashMap<>(details);
+        extended.put(name, value.toString());
+        return new Failure(code, message, reason, remedy, limit, extended);
+    }
+
+    /** Appends advice to the message, but not to the reason. */
+    public Failure withAdvice(String advice) {
+        return new Failure(code, message + "; " + advice, reason, remedy, limit, details);
+    }
+
+    /** Returns this failure with its reason as its message. */
+    public Failure withoutAdvice() {
+        return new Failure(code, reason, reason, remedy, limit, details);
+    }
+
+    /** Puts context before the message and the reason. */
+    public Failure withPrefix(String prefix) {
+        return new Failure(code, prefix + message, prefix + reason, remedy, limit, details);
+    }
+
+    /** Puts context after the message and the reason. */
+    public Failure withSuffix(String suffix) {
+        return new Failure(code, message + suffix, reason + suffix, remedy, limit, details);
     }
 
     @Override
@@ -27,6 +144,7 @@ public record Failure(ErrorCode code, String message) {
 
     /** Puts the topic's name back into a denial in which the broker has withheld it. */
     public Failure naming(TopicId id, String topic) {
-        return code.isDenial() ? new Failure(code, message.replace(id.inDenial(), "topic:" + topic)) : this;
+        boolean isHidden = id.toString().equals(details.get(TOPIC_ID)) && details.containsKey(DENIAL);
+        return isHidden ? new Failure(code, details.get(DENIAL) + " topic:" + topic) : this;
     }
 }

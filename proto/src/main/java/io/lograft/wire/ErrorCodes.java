@@ -1,7 +1,7 @@
 package io.lograft.wire;
 
 import io.lograft.model.ErrorCode;
-import io.lograft.proto.v1.Failure;
+import io.lograft.model.Failure;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -37,7 +37,35 @@ public final class ErrorCodes {
     }
 
     /** A failure as answers carry it. */
-    public static Failure failure(ErrorCode code, String message) {
-        return Failure.newBuilder().setCode(toProto(code)).setMessage(message).build();
+    public static io.lograft.proto.v1.Failure failure(ErrorCode code, String message) {
+        return failure(new Failure(code, message));
+    }
+
+    /** Encodes a failure with all its data. */
+    public static io.lograft.proto.v1.Failure failure(Failure failure) {
+        return io.lograft.proto.v1.Failure.newBuilder()
+                .setCode(toProto(failure.code()))
+                .setMessage(failure.message())
+                .setReason(wireReason(failure))
+                .setRemedy(failure.remedy().wireName())
+                .setLimit(failure.limit())
+                .putAllDetails(failure.details())
+                .build();
+    }
+
+    /** Decodes a failure. Brokers up to 0.5.0 send only its code and message. */
+    public static Failure read(io.lograft.proto.v1.Failure sent) {
+        return new Failure(
+                fromProto(sent.getCode()),
+                sent.getMessage(),
+                sent.getReason().isEmpty() ? sent.getMessage() : sent.getReason(),
+                Failure.Remedy.ofWireName(sent.getRemedy()),
+                sent.getLimit(),
+                sent.getDetailsMap());
+    }
+
+    /** Returns the reason to send, which is empty if it would only repeat the message. */
+    static String wireReason(Failure failure) {
+        return failure.reason().equals(failure.message()) ? "" : failure.reason();
     }
 }

@@ -8,6 +8,7 @@ import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -32,6 +33,11 @@ public final class GrpcErrors {
     private static final Pattern WAITED_SECONDS = Pattern.compile("exceeded after ([0-9]{1,9}[.][0-9]+)s");
 
     private GrpcErrors() {}
+
+    /** Returns the exception that ends a call with this failure and all its data. */
+    public static StatusRuntimeException exception(Failure failure) {
+        return exception(failure.code(), failure.message(), RemoteError.detailsOf(failure));
+    }
 
     public static StatusRuntimeException exception(ErrorCode code, String message) {
         return exception(code, message, Map.of());

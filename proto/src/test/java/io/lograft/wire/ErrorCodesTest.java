@@ -77,6 +77,42 @@ final class ErrorCodesTest {
                 `lograft.io`, its reason is the code's name with the prefix `ERROR_CODE_`, and its metadata have the details. A reply
                 about several partitions or topics has a code for each of them instead.
 
+                ## Fields
+
+                The message is for people, and its wording can change. Let your program decide by the code and by these fields, which may be empty.
+                They are in the `Failure` of a reply, or in the metadata of the `ErrorInfo`, where each detail has its own key.
+
+                | field | content |
+                |---|---|
+                | `reason` | The message without its advice. Append your own advice to it. On the wire it is empty if it equals the message. |
+                | `remedy` | What fixes the failure. If you do not know the remedy, show the message. |
+                | `limit` | The name of the [limit](../operations/limits.md) that was reached, such as `max.producer.states`. |
+                | `details` | Further values by name. |
+
+                | remedy | do |
+                |---|---|
+                | `PROVIDE_CREDENTIALS` | Connect with TLS and a certificate, password or token. |
+                | `RESEND_RECORDS` | Open a new stream or named producer, and send the failed records again. |
+                | `START_BROKER` | Start a broker, or correct its address. The Java SDK sets this if a connection is refused. |
+
+                | detail | comes with | content |
+                |---|---|---|
+                | `scope`, `sequence` | `RESEND_RECORDS` | the topic or partition that stopped, and its first failed sequence |
+                | `may_be_written` | the limit `publish-streams` | present if the stream had begun to write |
+                | `diverging_offset` | `LOG_TRUNCATED` | The first offset that differs from what you read. The Java SDK adds `partition`. |
+                | `expired_ago_ms` | `UNKNOWN_GROUP` | the time since the group's offsets expired |
+                | `topic_id`, `denial` | a denial that hides the topic's name | the topic's id, and who may not do what |
+                | `address` | the Java SDK, if no broker could answer | the address that it tried last |
+
+                Brokers up to 0.5.0 do not send these data. While a newer client uses such a broker:
+
+                - It shows the broker's message unchanged.
+                - A Python or Node.js publisher that reaches a limit retries until its timeout. It may then report `OUTCOME_UNKNOWN` instead of `BUSY`.
+                - `lograft table run` reports `LOG_TRUNCATED` after an unclean election, and continues only when the leader is upgraded.
+                - The import of Kafka's users treats each user who may alter the cluster as a super user, and skips it.
+
+                ## Codes
+
                 | code | number | do | gRPC status | meaning |
                 |---|---|---|---|---|
                 """);

@@ -1,6 +1,7 @@
 package io.lograft.table;
 
 import io.lograft.broker.remote.store.S3Access;
+import io.lograft.broker.remote.store.S3SettingNames;
 import io.lograft.broker.schema.SchemaFinder;
 import io.lograft.broker.text.TerminalText;
 import io.lograft.cli.CliContext;
@@ -66,9 +67,10 @@ record TableSetup(
             return new DiskLake();
         }
         TableJob.Bucket bucket = job.bucket();
-        S3Access access = new S3Access(bucket.endpoint(), bucket.region(), Optional.of(bucket.credentials()));
+        S3Access access = new S3Access(bucket.endpoint(), bucket.region(), Optional.of(bucket.credentials()))
+                .withNames(new S3SettingNames("--to", "--s3-"));
         url.flatMap(access::faultWith).ifPresent(fault -> {
-            throw new CliFailure("INVALID_CONFIG", BucketLake.withOptionNames(fault));
+            throw new CliFailure("INVALID_CONFIG", fault);
         });
         return new BucketLake(access);
     }

@@ -10,6 +10,7 @@ import io.lograft.client.OffsetReset;
 import io.lograft.client.ReadMemory;
 import io.lograft.client.TopicDescription;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
 import io.lograft.table.commit.ReadMark;
@@ -20,13 +21,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Describes one topic, and reads its committed records. Owned by: the table's thread. */
 final class TopicSource implements AutoCloseable {
-    private static final Pattern DIVERGENCE = Pattern.compile("partition \\S+-(\\d+): .* diverge at (\\d+)");
-
     /**
      * A consumer that is given any memory ends a poll after a few megabytes of decompressed batches. Otherwise only the
      * number of records would bound it. The prefetch is bounded by the options, so nothing needs to be refused.
@@ -48,11 +45,12 @@ final class TopicSource implements AutoCloseable {
 
     /** The first offset of a partition at which it differs from what was read. */
     record Divergence(int partition, long offset) {
-        static Optional<Divergence> in(LograftException failure) {
-            Matcher numbers = DIVERGENCE.matcher(failure.reason());
-            return failure.code() == ErrorCode.LOG_TRUNCATED && numbers.find()
-                    ? Optional.of(new Divergence(Integer.parseInt(numbers.group(1)), Long.parseLong(numbers.group(2))))
-                    : Optional.empty();
+        /** Returns empty for any other failure, and if the broker is too old to send the offset. */
+        static Optional<Divergence> in(LograftException thrown) {
+            Failure failure = thrown.failure();
+            return failure.detail(Failure.PARTITION)
+                    .flatMap(partition -> failure.detail(Failure.DIVERGING_OFFSET)
+                            .map(offset -> new Divergence(Integer.parseInt(partition), Long.parseLong(offset))));
         }
     }
 

@@ -12,6 +12,7 @@ import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.lograft.broker.access.RefusedException;
 import java.util.ServiceLoader;
 import java.util.stream.Stream;
 
@@ -36,7 +37,7 @@ final class BrokerArchitectureTest {
                     .matches(".*\\.controller\\.(BrokerLiveness|VoterRules|VoterWatch|LeaderReturn)(\\$.*)?"));
 
     /** How a mirror's shell reaches its source. It stands beside the cores because they use its values. */
-    private static final String PORTS = ".*\\.mirror\\.(SourceCluster|MirrorException)";
+    private static final String PORTS = ".*\\.mirror\\.SourceCluster";
 
     private static final DescribedPredicate<JavaClass> VALUES = JavaClass.Predicates.resideInAnyPackage(
                     "io.lograft.model",
@@ -55,6 +56,7 @@ final class BrokerArchitectureTest {
                     "java.util.zip")
             .or(JavaClass.Predicates.resideInAnyPackage(packages("log.config log.compact remote.format remote.store")))
             .or(JavaClass.Predicates.simpleName("ReplicaSpec"))
+            .or(JavaClass.Predicates.equivalentTo(RefusedException.class))
             .or(HasName.Predicates.nameMatching(".*\\.report\\.Json(\\$.*)?"));
 
     // ---- purity

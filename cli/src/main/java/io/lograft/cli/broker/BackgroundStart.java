@@ -3,12 +3,12 @@ package io.lograft.cli.broker;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.HostPort;
 import io.lograft.broker.app.config.MetadataConfig;
+import io.lograft.broker.http.StartupWait;
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Patience;
 import io.lograft.cli.local.ReadyProbe;
 import io.lograft.cli.local.StartProgress;
-import io.lograft.metadata.ratis.QuorumFormation;
 import io.lograft.model.AddressText;
 import java.io.IOException;
 import java.io.InputStream;
@@ -91,9 +91,10 @@ final class BackgroundStart {
             }
             if (when == Return.ONCE_OTHERS_ARE_NEEDED
                     && ReadyProbe.isTaken(local(config.network().grpc()))) {
-                String silent = ReadyProbe.state(local(config.network().http())).contains(QuorumFormation.AWAITS_SECOND)
-                        ? "a second broker of controller.quorum.bootstrap.servers"
-                        : silentVoters(config, ReadyProbe::isTaken);
+                String silent =
+                        ReadyProbe.state(local(config.network().http())).waits().contains(StartupWait.SECOND_BROKER)
+                                ? "a second broker of controller.quorum.bootstrap.servers"
+                                : silentVoters(config, ReadyProbe::isTaken);
                 if (!silent.isEmpty()) {
                     err.println("note: the broker (process " + process.pid() + ", output in " + output + ") waits for "
                             + silent);
@@ -113,7 +114,7 @@ final class BackgroundStart {
     }
 
     private void look(Process process, StartProgress progress, Patience patience) {
-        String state = ReadyProbe.state(local(config.network().http()));
+        ReadyProbe.Readiness state = ReadyProbe.state(local(config.network().http()));
         if (progress.observe(state, StartProgress.cpuOf(process.toHandle()))) {
             patience.renew();
         }
@@ -125,14 +126,14 @@ final class BackgroundStart {
     }
 
     /** Only a quorum that is being formed needs all its voters; a restored or an existing one does not. */
-    static String news(String state, String silentVoters) {
-        return state.contains(QuorumFormation.FORMING) && !silentVoters.isEmpty()
+    static String news(ReadyProbe.Readiness state, String silentVoters) {
+        return state.waits().contains(StartupWait.ALL_VOTERS) && !silentVoters.isEmpty()
                 ? "waiting for " + silentVoters + "; the voters of a new cluster start together"
-                : "the broker is still starting: " + state;
+                : "the broker is still starting: " + state.text();
     }
 
     private CliFailure notReady(Process process, Duration timeout) {
-        String state = ReadyProbe.state(local(config.network().http()));
+        String state = ReadyProbe.state(local(config.network().http())).text();
         String silent = silentVoters(config, ReadyProbe::isTaken);
         return new CliFailure(
                 "UNAVAILABLE",

@@ -5,6 +5,7 @@ import io.lograft.access.AccessRule;
 import io.lograft.access.BlockedUser;
 import io.lograft.access.Quota;
 import io.lograft.access.StoredPassword;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.ConfigException;
@@ -13,7 +14,6 @@ import io.lograft.broker.app.disk.DirectoryLayout;
 import io.lograft.broker.app.remote.ObjectStores;
 import io.lograft.broker.remote.restore.BucketReader;
 import io.lograft.broker.remote.restore.PointerRecovery;
-import io.lograft.broker.remote.restore.RestoreException;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.ThreadedStoreCalls;
 import io.lograft.cli.CliFailure;
@@ -147,7 +147,7 @@ public final class QuorumFounder {
                     calls,
                     pauseMs -> new CompletableFuture<Void>().completeOnTimeout(null, pauseMs, TimeUnit.MILLISECONDS));
             return Optional.of(PointerRecovery.of(image, bucket));
-        } catch (RestoreException failed) {
+        } catch (RefusedException failed) {
             throw new CliFailure(
                     failed.code().name(),
                     "cannot find the uploads since these metadata: " + failed.getMessage()

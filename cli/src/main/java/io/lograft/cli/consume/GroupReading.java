@@ -11,6 +11,7 @@ import io.lograft.client.OffsetAndMetadata;
 import io.lograft.client.OffsetReset;
 import io.lograft.client.RebalanceListener;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FutureErrors;
 import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
@@ -253,10 +254,10 @@ final class GroupReading {
             outcome.join();
             return null;
         } catch (CompletionException e) {
-            if (e.getCause() instanceof LograftException failure) {
+            if (FutureErrors.unwrap(e) instanceof LograftException failure) {
                 return failure;
             }
-            if (e.getCause() instanceof TimeoutException) {
+            if (FutureErrors.unwrap(e) instanceof TimeoutException) {
                 return new LograftException(ErrorCode.REQUEST_TIMED_OUT, "the coordinator has not answered yet");
             }
             throw e;

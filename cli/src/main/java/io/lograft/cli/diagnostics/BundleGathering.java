@@ -1,6 +1,7 @@
 package io.lograft.cli.diagnostics;
 
 import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
 import io.lograft.cli.Main;
 import io.lograft.cli.ResultStream;
 import io.lograft.cli.ToolFormat;
@@ -8,12 +9,14 @@ import io.lograft.client.ClusterDescription;
 import io.lograft.client.Diagnostics;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
+import io.lograft.model.FutureErrors;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -46,7 +49,7 @@ final class BundleGathering {
             "client list",
             "security status");
 
-    private record Printed(int status, String out, String err) {}
+    private record Printed(Main.Exit exit, String out, String err) {}
 
     private final CliContext context;
     private final Lograft cluster;
@@ -114,7 +117,7 @@ final class BundleGathering {
         try {
             bundle.add(report.join());
         } catch (CompletionException failed) {
-            if (!(failed.getCause() instanceof LograftException refused)) {
+            if (!(FutureErrors.unwrap(failed) instanceof LograftException refused)) {
                 throw failed;
             }
             bundle.lacks(whose, refused.getMessage());
@@ -126,22 +129,27 @@ final class BundleGathering {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         String[] words = Stream.concat(Stream.of(line.split(" ", -1)), Stream.of("--bootstrap", context.bootstrap()))
                 .toArray(String[]::new);
-        int status = Main.run(
+        Main.Exit exit = Main.runNested(
                 words,
                 context.environment(),
                 context.credentials(),
                 ToolFormat.NONE,
                 ResultStream.to(out),
                 new PrintStream(err, true, StandardCharsets.UTF_8));
-        return new Printed(status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+        return new Printed(exit, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     }
 
     private void addCommand(String line, Printed printed) {
         String name = line.replaceFirst(" --.*", "").replace(' ', '-') + ".txt";
         bundle.add(name, "$ lograft " + line + "\n" + printed.out() + printed.err());
         // An unhealthy cluster is an answer, though its status is that of a failure.
-        if (printed.status() != 0 && !printed.err().contains("error: NOT_HEALTHY")) {
-            bundle.lacks(line, printed.err().strip().replaceFirst("^error: ", ""));
+        Optional<CliFailure> failure = printed.exit().failure();
+        boolean isUnhealthy = failure.isPresent() && failure.get().code().equals("NOT_HEALTHY");
+        if (printed.exit().status() != 0 && !isUnhealthy) {
+            bundle.lacks(
+                    line,
+                    failure.map(failed -> failed.code() + ": " + failed.getMessage())
+                            .orElse(printed.err().strip()));
         }
     }
 }

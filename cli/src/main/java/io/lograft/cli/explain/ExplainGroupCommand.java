@@ -8,6 +8,7 @@ import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.group.GroupDescription;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -55,7 +56,7 @@ public final class ExplainGroupCommand implements Callable<Integer> {
     }
 
     /**
-     * The coordinator that let the offsets expire says so behind the name of the group. Otherwise the cause is open.
+     * The coordinator that let the offsets expire says so in a detail of the failure. Otherwise the cause is open.
      */
     private GroupDescription describe(Admin admin) {
         try {
@@ -64,12 +65,11 @@ public final class ExplainGroupCommand implements Callable<Integer> {
             if (failed.code() != ErrorCode.UNKNOWN_GROUP) {
                 throw failed;
             }
-            String causes = failed.reason().endsWith("'" + group + "'")
+            String causes = failed.failure().detail(Failure.EXPIRED_AGO_MS).isEmpty()
                     ? ": it never committed, was deleted, or its offsets expired" + " (offsets.retention.minutes)"
                     : "";
             throw new LograftException(
-                    failed.code(),
-                    failed.reason() + causes + "; lograft group reset-offsets sets where it begins",
+                    failed.failure().withSuffix(causes).withAdvice("lograft group reset-offsets sets where it begins"),
                     failed);
         }
     }

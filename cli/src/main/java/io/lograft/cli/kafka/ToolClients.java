@@ -7,6 +7,7 @@ import io.lograft.cli.Main;
 import io.lograft.cli.security.HolderFiles;
 import io.lograft.client.Credentials;
 import io.lograft.client.Lograft;
+import io.lograft.model.FutureErrors;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -231,7 +232,7 @@ final class ToolClients implements AutoCloseable {
         try {
             return future.toCompletionStage().toCompletableFuture().join();
         } catch (CompletionException e) {
-            throw e.getCause() instanceof KafkaException failure ? failure : e;
+            throw FutureErrors.unwrap(e) instanceof KafkaException failure ? failure : e;
         }
     }
 

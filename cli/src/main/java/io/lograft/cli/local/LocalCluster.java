@@ -438,8 +438,9 @@ public final class LocalCluster {
             }
             if (!patience.pause(READY_POLL_MS)) {
                 int late = waiting.element();
-                String state =
-                        ReadyProbe.state(ReadyProbe.loopback(layout.ports().http(late)));
+                String state = ReadyProbe.state(
+                                ReadyProbe.loopback(layout.ports().http(late)))
+                        .text();
                 throw new CliFailure(
                         "UNAVAILABLE",
                         "broker " + late + " is not ready, and has made no progress for " + timeout.toSeconds() + " s ("
@@ -452,7 +453,8 @@ public final class LocalCluster {
     private boolean observe(Queue<Integer> waiting, Map<Integer, StartProgress> starts) throws IOException {
         boolean isProgress = false;
         for (int id : waiting) {
-            String state = ReadyProbe.state(ReadyProbe.loopback(layout.ports().http(id)));
+            ReadyProbe.Readiness state =
+                    ReadyProbe.state(ReadyProbe.loopback(layout.ports().http(id)));
             Duration cpu = process(id).map(StartProgress::cpuOf).orElse(Duration.ZERO);
             isProgress |=
                     starts.computeIfAbsent(id, first -> new StartProgress()).observe(state, cpu);

@@ -1,11 +1,13 @@
 package io.lograft.cli.local;
 
+import io.lograft.broker.http.StartupWait;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.Set;
 
 /**
  * Asks a broker on this machine, by HTTP, whether it is ready. A plain socket, because it loads few classes.
@@ -15,7 +17,10 @@ import java.nio.charset.StandardCharsets;
  * it must not keep the port from the broker afterwards.
  */
 public final class ReadyProbe {
-    static final String NO_ANSWER = "its HTTP port does not answer";
+    /** What a broker reports of its readiness: one line for people, and what it waits for. */
+    public record Readiness(String text, Set<StartupWait> waits) {}
+
+    static final Readiness NO_ANSWER = new Readiness("its HTTP port does not answer", Set.of());
 
     private static final int TIMEOUT_MS = 1000;
     private static final int STATUS_LINE_BYTES = 12; // "HTTP/1.1 200"
@@ -62,18 +67,24 @@ public final class ReadyProbe {
     }
 
     /** What the broker says of its readiness, for a message; or why it says nothing. */
-    public static String state(InetSocketAddress http) {
+    public static Readiness state(InetSocketAddress http) {
         try {
             String answer = ask(http, ANSWER_BYTES_MAX);
-            int body = answer.indexOf("\r\n\r\n");
-            return answer.substring(Math.max(0, body))
-                    .strip()
-                    .lines()
-                    .findFirst()
-                    .orElse("its HTTP port gives no reason");
+            int body = Math.max(0, answer.indexOf("\r\n\r\n"));
+            String text = answer.substring(body).strip().lines().findFirst().orElse("its HTTP port gives no reason");
+            return new Readiness(text, waitsIn(answer.substring(0, body)));
         } catch (IOException e) {
             return NO_ANSWER;
         }
+    }
+
+    private static Set<StartupWait> waitsIn(String headers) {
+        return headers.lines()
+                .map(line -> line.split(":", 2))
+                .filter(header -> header.length == 2 && header[0].equalsIgnoreCase(StartupWait.HEADER))
+                .findFirst()
+                .map(header -> StartupWait.ofHeader(header[1]))
+                .orElse(Set.of());
     }
 
     private static String ask(InetSocketAddress http, int bytesMax) throws IOException {

@@ -1,6 +1,7 @@
 package io.lograft.cli.local;
 
 import io.lograft.broker.remote.store.S3Access;
+import io.lograft.broker.remote.store.S3SettingNames;
 import io.lograft.cli.CliFailure;
 import io.lograft.metadata.setting.RemoteSettingTable;
 import java.nio.file.Path;
@@ -52,13 +53,10 @@ final class RemoteStorageOptions {
         Map<String, String> settings = new LinkedHashMap<>();
         if (place != null) {
             String url = place.contains("://") ? place : DIRECTORY + absolute(place);
-            Optional<String> fault = access.faultWith(url);
+            Optional<String> fault = access.withNames(new S3SettingNames("--remote-storage", "--remote-storage-"))
+                    .faultWith(url);
             if (fault.isPresent()) {
-                throw new CliFailure(
-                        "INVALID_CONFIG",
-                        fault.get()
-                                .replace(RemoteSettingTable.REMOTE_URL.key(), "--remote-storage")
-                                .replace("remote.storage.", "--remote-storage-"));
+                throw new CliFailure("INVALID_CONFIG", fault.get());
             }
             settings.put(RemoteSettingTable.REMOTE_URL.key(), url);
             access.endpoint().ifPresent(value -> settings.put(RemoteSettingTable.REMOTE_ENDPOINT.key(), value));

@@ -1,6 +1,6 @@
 package io.lograft.cli.local;
 
-import io.lograft.broker.app.member.BrokerReadiness;
+import io.lograft.broker.http.StartupWait;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -13,7 +13,7 @@ import java.util.Set;
 public final class StartProgress {
     private static final Duration WORK_STEP = Duration.ofSeconds(1);
 
-    private final Set<String> seen = new HashSet<>();
+    private final Set<ReadyProbe.Readiness> seen = new HashSet<>();
     private Duration countedCpu = Duration.ZERO;
 
     /**
@@ -22,8 +22,8 @@ public final class StartProgress {
      * @param state from {@link ReadyProbe#state}
      * @param cpu all CPU time of its process so far
      */
-    public boolean observe(String state, Duration cpu) {
-        boolean isOwnWork = state.startsWith(ReadyProbe.NO_ANSWER) || state.startsWith(BrokerReadiness.RECOVERING);
+    public boolean observe(ReadyProbe.Readiness state, Duration cpu) {
+        boolean isOwnWork = state.equals(ReadyProbe.NO_ANSWER) || state.waits().contains(StartupWait.LOG_RECOVERY);
         boolean isProgress =
                 seen.add(state) || (isOwnWork && cpu.minus(countedCpu).compareTo(WORK_STEP) >= 0);
         if (isProgress) {

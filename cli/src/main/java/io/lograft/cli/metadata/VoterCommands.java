@@ -9,9 +9,9 @@ import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
 import io.lograft.client.QuorumDescription;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FutureErrors;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -92,9 +92,7 @@ final class VoterCommands {
                 } catch (TimeoutException goesOn) {
                     context.err().println(what + ": " + patience.waited().toSeconds() + " s so far");
                 } catch (ExecutionException failed) {
-                    throw failed.getCause() instanceof RuntimeException cause
-                            ? cause
-                            : new CompletionException(failed.getCause());
+                    throw FutureErrors.unchecked(failed);
                 }
             }
         }

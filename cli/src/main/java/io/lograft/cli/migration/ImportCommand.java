@@ -12,6 +12,7 @@ import io.lograft.client.TopicListing;
 import io.lograft.metadata.command.Feature;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FutureErrors;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
@@ -292,7 +293,8 @@ final class ImportCommand implements Callable<Integer> {
         try {
             return done.get();
         } catch (ExecutionException e) {
-            throw new IllegalStateException("the import of a partition failed: " + e.getCause(), e.getCause());
+            throw new IllegalStateException(
+                    "the import of a partition failed: " + FutureErrors.unwrap(e), FutureErrors.unwrap(e));
         }
     }
 

@@ -66,7 +66,8 @@ final class CheckStorageCommand extends ClusterVerb {
         }
         String first = "broker " + failed.getFirst().id();
         String failure = failed.getFirst().failure().orElseThrow();
+        // A broker that reports no URL is silent or has no store, and both of these failures name the broker.
         return "the check failed at " + failed.size() + " of " + check.brokers().size() + " brokers: "
-                + (failure.startsWith(first + " ") ? failure : first + ": " + failure);
+                + (failed.getFirst().url().isEmpty() ? failure : first + ": " + failure);
     }
 }

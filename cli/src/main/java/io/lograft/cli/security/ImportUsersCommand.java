@@ -1,8 +1,6 @@
 package io.lograft.cli.security;
 
 import io.lograft.access.BlockedUser;
-import io.lograft.access.Operation;
-import io.lograft.access.Resource;
 import io.lograft.access.StoredPassword;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
@@ -80,9 +78,7 @@ final class ImportUsersCommand extends SecurityVerb {
 
     /** Most JAAS files have a user admin, whose password is in the files of all brokers, and often that of a tutorial. */
     private boolean isSuperUser(String user) {
-        return access().explain(user, Operation.ALTER, Resource.CLUSTER, "")
-                .reason()
-                .endsWith("among super.users");
+        return access().isSuperUser(user);
     }
 
     private SortedMap<String, String> read() throws IOException {

@@ -9,9 +9,10 @@ import com.sun.net.httpserver.HttpServer;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.ConfigLoader;
+import io.lograft.broker.http.StartupWait;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.broker.BackgroundStart.Return;
-import io.lograft.metadata.ratis.QuorumFormation;
+import io.lograft.cli.local.ReadyProbe;
 import io.lograft.testing.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -28,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -121,9 +123,10 @@ class BackgroundStartTest {
 
     @Test
     void onlyAQuorumThatFormsIsCalledANewCluster() {
-        assertThat(BackgroundStart.news("starting: " + QuorumFormation.FORMING, "voter 2"))
+        assertThat(BackgroundStart.news(
+                        new ReadyProbe.Readiness("starting", Set.of(StartupWait.ALL_VOTERS)), "voter 2"))
                 .isEqualTo("waiting for voter 2; the voters of a new cluster start together");
-        assertThat(BackgroundStart.news("recovering its logs", "voter 2"))
+        assertThat(BackgroundStart.news(new ReadyProbe.Readiness("recovering its logs", Set.of()), "voter 2"))
                 .as("on restored metadata")
                 .isEqualTo("the broker is still starting: recovering its logs");
     }

@@ -3,6 +3,7 @@ package io.lograft.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.lograft.broker.http.StartupWait;
 import io.lograft.testing.FreePorts;
 import java.io.IOException;
 import java.net.BindException;
@@ -41,17 +42,19 @@ class ReadyProbeTest {
         HttpServer server = HttpServer.create(ReadyProbe.loopback(FreePorts.one()), 1);
         byte[] reason = "fenced by the controller\n".getBytes(StandardCharsets.UTF_8);
         server.createContext("/readyz", exchange -> {
+            exchange.getResponseHeaders().add(StartupWait.HEADER, "ALL_VOTERS,NEWER");
             exchange.sendResponseHeaders(503, reason.length);
             exchange.getResponseBody().write(reason);
             exchange.close();
         });
         server.start();
         try {
-            assertThat(ReadyProbe.state(server.getAddress())).isEqualTo("fenced by the controller");
+            assertThat(ReadyProbe.state(server.getAddress()).text()).isEqualTo("fenced by the controller");
+            assertThat(ReadyProbe.state(server.getAddress()).waits()).containsExactly(StartupWait.ALL_VOTERS);
         } finally {
             server.stop(0);
         }
-        assertThat(ReadyProbe.state(server.getAddress())).isEqualTo("its HTTP port does not answer");
+        assertThat(ReadyProbe.state(server.getAddress()).text()).isEqualTo("its HTTP port does not answer");
     }
 
     @Test

@@ -58,7 +58,7 @@ final class GroupReplies {
     }
 
     private static Failure failure(io.lograft.proto.v1.Failure failure, String where) {
-        return new Failure(ErrorCodes.fromProto(failure.getCode()), where + failure.getMessage());
+        return ErrorCodes.read(failure).withPrefix(where);
     }
 
     static CommittedOffset commit(TopicId topic, TopicPartition partition, long offset) {

@@ -7,6 +7,7 @@ import io.lograft.client.transport.OffsetLookup;
 import io.lograft.client.transport.Session;
 import io.lograft.client.transport.group.Coordinator;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FutureErrors;
 import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.CommitOffsetsRequest;
@@ -370,7 +371,7 @@ public final class Groups {
 
     private static <R> R answer(Calls.Reply<R> reply) {
         if (reply.failure() != null) {
-            throw new LograftException(reply.failure().code(), reply.failure().message());
+            throw new LograftException(reply.failure());
         }
         return reply.answer();
     }
@@ -379,8 +380,8 @@ public final class Groups {
         try {
             return future.join();
         } catch (CompletionException e) {
-            if (e.getCause() instanceof LograftException failure) {
-                throw new LograftException(failure.code(), failure.reason(), failure);
+            if (FutureErrors.unwrap(e) instanceof LograftException failure) {
+                throw new LograftException(failure.failure(), failure);
             }
             throw e;
         }

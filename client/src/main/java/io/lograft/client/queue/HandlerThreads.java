@@ -3,6 +3,7 @@ package io.lograft.client.queue;
 import io.lograft.client.transport.ClientLoop;
 import io.lograft.client.transport.queue.HandlerSends;
 import io.lograft.client.transport.queue.WorkerRuntime;
+import io.lograft.model.FutureErrors;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -67,7 +68,7 @@ final class HandlerThreads {
     }
 
     private static Exception causeOf(ExecutionException failed) {
-        return failed.getCause() instanceof Exception cause ? cause : failed;
+        return FutureErrors.unwrap(failed) instanceof Exception cause ? cause : failed;
     }
 
     void start(int count) {

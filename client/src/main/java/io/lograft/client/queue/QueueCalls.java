@@ -10,7 +10,6 @@ import io.lograft.client.core.queue.WorkerVerdict;
 import io.lograft.client.transport.Calls;
 import io.lograft.client.transport.LeaderQuestion;
 import io.lograft.client.transport.Session;
-import io.lograft.client.transport.WireFailures;
 import io.lograft.client.transport.group.Coordinator;
 import io.lograft.client.transport.queue.QueueWire;
 import io.lograft.model.ErrorCode;
@@ -134,7 +133,7 @@ final class QueueCalls {
             throw exception(named);
         }
         return QueuePartitionReport.newBuilder()
-                .setFailure(ErrorCodes.failure(failure.code(), failure.message()))
+                .setFailure(ErrorCodes.failure(failure))
                 .build();
     }
 
@@ -174,8 +173,7 @@ final class QueueCalls {
                     }
                     RedriveQueueResponse part = reply.answer();
                     parts.add(part);
-                    Failure failure =
-                            part.hasFailure() && !part.getDone() ? WireFailures.read(part.getFailure()) : null;
+                    Failure failure = part.hasFailure() && !part.getDone() ? ErrorCodes.read(part.getFailure()) : null;
                     boolean isFurther = !part.getResume().equals(request.getResume());
                     if (failure == null || (isFurther && attempts.rule().repeatsAfter(failure))) {
                         attempts.succeed(part);
@@ -206,7 +204,7 @@ final class QueueCalls {
 
     private static Failure failureOf(PartitionSettled settled) {
         if (settled.hasFailure()) {
-            return WireFailures.read(settled.getFailure());
+            return ErrorCodes.read(settled.getFailure());
         }
         return settled.getLostCount() == 0
                 ? null
@@ -221,6 +219,6 @@ final class QueueCalls {
     }
 
     static LograftException exception(Failure failure) {
-        return new LograftException(failure.code(), failure.message());
+        return new LograftException(failure);
     }
 }

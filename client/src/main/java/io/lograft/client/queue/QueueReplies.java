@@ -1,10 +1,10 @@
 package io.lograft.client.queue;
 
-import io.lograft.client.transport.WireFailures;
 import io.lograft.model.Failure;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.DescribeQueueResponse;
 import io.lograft.proto.v1.QueuePartitionReport;
+import io.lograft.wire.ErrorCodes;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -78,7 +78,7 @@ final class QueueReplies {
     static Failure firstFailure(Collection<QueuePartitionReport> reports) {
         return reports.stream()
                 .filter(QueuePartitionReport::hasFailure)
-                .map(report -> WireFailures.read(report.getFailure()))
+                .map(report -> ErrorCodes.read(report.getFailure()))
                 .findFirst()
                 .orElse(null);
     }

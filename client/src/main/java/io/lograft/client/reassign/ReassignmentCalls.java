@@ -109,7 +109,7 @@ public final class ReassignmentCalls {
 
     private static LograftException failure(Calls.Reply<ReassignPartitionsResponse> reply, int asked) {
         if (reply.failure() != null) {
-            return new LograftException(reply.failure().code(), reply.failure().message());
+            return new LograftException(reply.failure());
         }
         int answered = reply.answer().getResultsCount();
         return answered == asked
@@ -128,9 +128,7 @@ public final class ReassignmentCalls {
             outcomes.add(new ReassignmentOutcome(
                     partition(asked.get(i)),
                     result.hasFailure() && !isCancelledBefore
-                            ? Optional.of(new LograftException(
-                                    ErrorCodes.fromProto(result.getFailure().getCode()),
-                                    result.getFailure().getMessage()))
+                            ? Optional.of(new LograftException(ErrorCodes.read(result.getFailure())))
                             : Optional.empty()));
         }
         return outcomes;

@@ -224,6 +224,12 @@ public final class Calls {
         RemoteError error = GrpcErrors.of(thrown);
         Throwable cause = thrown.getCause();
         String why = cause == null || cause.getMessage() == null ? "" : " (" + ChannelSecurity.reason(cause) + ")";
-        return new Failure(error.code(), error.message() + why);
+        Failure failure = error.failure().withSuffix(why);
+        return isConnectionRefused(cause) ? failure.withRemedy(Failure.Remedy.START_BROKER) : failure;
+    }
+
+    /** Netty gives all failures to connect one type, so the text of the operating system decides. */
+    private static boolean isConnectionRefused(Throwable cause) {
+        return cause != null && String.valueOf(cause.getMessage()).contains("Connection refused");
     }
 }

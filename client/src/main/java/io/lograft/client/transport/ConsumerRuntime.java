@@ -17,6 +17,7 @@ import io.lograft.proto.v1.FetchPosition;
 import io.lograft.proto.v1.FetchRemoval;
 import io.lograft.proto.v1.FetchedPartition;
 import io.lograft.record.BatchReader;
+import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.WireBytes;
 import io.lograft.wire.WireIsolation;
 import java.nio.ByteBuffer;
@@ -253,7 +254,7 @@ public final class ConsumerRuntime {
             metadata.hint(lane.topicId, lane.partition.partition(), message.getLeaderHint());
         }
         if (message.hasFailure()) {
-            Failure failure = WireFailures.read(message.getFailure()).naming(lane.topicId, lane.partition.topic());
+            Failure failure = ErrorCodes.read(message.getFailure()).naming(lane.topicId, lane.partition.topic());
             step(lane, new ReaderEvent.Refused(message.getNumber(), failure));
             return;
         }
@@ -295,7 +296,7 @@ public final class ConsumerRuntime {
     void streamClosed(FetchStream stream, Failure failure) {
         loop.execute(() -> {
             streams.remove(stream.broker(), stream);
-            Failure named = new Failure(failure.code(), "broker " + stream.broker() + ": " + failure.message());
+            Failure named = failure.withPrefix("broker " + stream.broker() + ": ");
             for (Lane lane : List.copyOf(lanes.values())) {
                 if (failure.code().isDenial() && lane.reader.readsAt(stream.broker())) {
                     step(lane, new ReaderEvent.Refused(lane.reader.number(), failure));
@@ -385,7 +386,8 @@ public final class ConsumerRuntime {
     private void report(Lane lane, Failure failure) {
         // The broker says where the logs diverge, but the application must also know in which partition to seek.
         Failure named = failure.code() == ErrorCode.LOG_TRUNCATED
-                ? new Failure(failure.code(), "partition " + lane.partition + ": " + failure.message())
+                ? failure.withPrefix("partition " + lane.partition + ": ")
+                        .withDetail(Failure.PARTITION, lane.partition.partition())
                 : failure;
         chunks.add(new FetchedChunk(lane.partition, lane.generation, null, -1, -1, named));
     }

@@ -8,6 +8,7 @@ import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.AppendAtOffsetRequest;
 import io.lograft.proto.v1.AppendAtOffsetResponse;
 import io.lograft.proto.v1.ProduceServiceGrpc;
+import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.WireBytes;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
@@ -90,6 +91,6 @@ public final class LogTransfers {
         if (answer.hasLeaderHint()) {
             metadata.hint(topic.id(), partition.partition(), answer.getLeaderHint());
         }
-        return Calls.Reply.failed(WireFailures.read(answer.getFailure()));
+        return Calls.Reply.failed(ErrorCodes.read(answer.getFailure()));
     }
 }

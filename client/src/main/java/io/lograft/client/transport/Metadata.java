@@ -213,9 +213,7 @@ public final class Metadata {
         }
         failures++;
         int candidateCount = connections.candidates().size();
-        outage = failures < candidateCount
-                ? null
-                : new Failure(failure.code(), ended.address + ": " + failure.message());
+        outage = failures < candidateCount ? null : failure.withPrefix(ended.address + ": ");
         loop.schedule(this::openNext, failures < candidateCount ? 0 : Backoff.REQUESTS.delayMs(failures));
     }
 

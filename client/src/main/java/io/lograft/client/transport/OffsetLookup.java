@@ -12,6 +12,7 @@ import io.lograft.proto.v1.ListOffsetsResponse;
 import io.lograft.proto.v1.MetadataServiceGrpc;
 import io.lograft.proto.v1.OffsetAnswer;
 import io.lograft.proto.v1.OffsetQuery;
+import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.WireBytes;
 import io.lograft.wire.WireIsolation;
 import java.util.HashMap;
@@ -157,7 +158,7 @@ public final class OffsetLookup {
             metadata.hint(WireBytes.topicId(answer.getTopicId()), answer.getPartition(), answer.getLeaderHint());
         }
         return answer.hasFailure()
-                ? Calls.Reply.failed(WireFailures.read(answer.getFailure()))
+                ? Calls.Reply.failed(ErrorCodes.read(answer.getFailure()))
                 : new Calls.Reply<>(
                         new Answer(
                                 answer.getOffset(),

@@ -13,6 +13,7 @@ import io.lograft.proto.v1.ProduceRequest;
 import io.lograft.proto.v1.ProduceResponse;
 import io.lograft.proto.v1.ProduceResult;
 import io.lograft.proto.v1.ProduceServiceGrpc;
+import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.WireBytes;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -165,7 +166,7 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
             if (answered != null) {
                 runtime.onResult(answered, result);
             } else {
-                runtime.onUnawaited(WireFailures.read(result.getFailure()));
+                runtime.onUnawaited(ErrorCodes.read(result.getFailure()));
             }
         }
         if (response.getThrottled()) {

@@ -12,6 +12,7 @@ import io.lograft.model.Failure;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.ProduceResult;
+import io.lograft.wire.ErrorCodes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -340,7 +341,7 @@ public final class ProducerRuntime {
             step(lane, SenderEvent.TakesGaps.INSTANCE);
         }
         if (result.hasFailure()) {
-            Failure failure = WireFailures.read(result.getFailure())
+            Failure failure = ErrorCodes.read(result.getFailure())
                     .naming(lane.topicId(), lane.partition().topic());
             observers.tell(observer -> observer.batchRefused(failure.code()));
             step(

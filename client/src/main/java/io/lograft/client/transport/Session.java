@@ -7,6 +7,7 @@ import io.lograft.model.Failure;
 import io.lograft.proto.v1.DescribeTopicsRequest;
 import io.lograft.proto.v1.DescribeTopicsResponse;
 import io.lograft.proto.v1.MetadataServiceGrpc;
+import io.lograft.wire.ErrorCodes;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -107,7 +108,7 @@ public final class Session implements AutoCloseable {
     private static Failure refusal(DescribeTopicsResponse answer) {
         return answer.getTopicsList().stream()
                 .filter(told -> told.hasFailure())
-                .map(told -> WireFailures.read(told.getFailure()))
+                .map(told -> ErrorCodes.read(told.getFailure()))
                 .findFirst()
                 .orElse(null);
     }

@@ -84,10 +84,7 @@ final class ToAnyBroker {
             long pauseMs = count % candidateCount != 0 ? 0 : Backoff.REQUESTS.delayMs(count / candidateCount + 2);
             boolean isUnreachable = lastGood == null && failure.code() == ErrorCode.UNAVAILABLE;
             if (!attempts.rule().repeatsAfter(failure)) {
-                attempts.giveUp(
-                        count > 1
-                                ? new Failure(failure.code(), failure.message() + doubt(attempts, failure))
-                                : failure);
+                attempts.giveUp(count > 1 ? failure.withSuffix(doubt(attempts, failure)) : failure);
             } else if (isUnreachable && ClientLoop.nowMs() + pauseMs >= startMs + connectTimeoutMs) {
                 // If no broker has ever answered there is probably no cluster, which is to be told soon.
                 attempts.giveUp(ofAll(attempts, address, failure));
@@ -98,9 +95,11 @@ final class ToAnyBroker {
 
         /** The code stays that of a time-out, as a change that timed out may have been made. */
         private Failure ofAll(Attempts<R> attempts, ServerAddress address, Failure failure) {
-            String last = "no broker could answer; the last one asked, " + address + ": " + failure.message();
+            String last = "no broker could answer; the last one asked, " + address + ": ";
             String before = lastCause.code() == failure.code() ? "" : "; before that: " + lastCause;
-            return new Failure(failure.code(), last + before + doubt(attempts, failure));
+            return failure.withPrefix(last)
+                    .withSuffix(before + doubt(attempts, failure))
+                    .withDetail(Failure.ADDRESS, address);
         }
 
         private String doubt(Attempts<R> attempts, Failure last) {

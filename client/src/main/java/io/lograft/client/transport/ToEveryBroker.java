@@ -71,7 +71,7 @@ final class ToEveryBroker<Q, R> implements Route<Map<Integer, R>> {
                         if (failure == null) {
                             answers.put(broker, reply.answer());
                         } else {
-                            lastFailure = new Failure(failure.code(), "broker " + broker + ": " + failure.message())
+                            lastFailure = failure.withPrefix("broker " + broker + ": ")
                                     .after(earlier);
                         }
                         oneEnded(attempts, answers);

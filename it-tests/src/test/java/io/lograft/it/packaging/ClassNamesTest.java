@@ -28,7 +28,7 @@ final class ClassNamesTest {
         assertThat(byName.values()).filteredOn(files -> files.size() > 1).isEmpty();
     }
 
-    private static List<Path> mainSources() throws IOException {
+    static List<Path> mainSources() throws IOException {
         List<Path> roots;
         try (Stream<Path> top = Files.list(Shell.ROOT);
                 Stream<Path> broker = Files.list(Shell.ROOT.resolve("broker-node"))) {

@@ -7,6 +7,7 @@ import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.client.Lograft;
+import io.lograft.client.LograftException;
 import io.lograft.client.NamedProducer;
 import io.lograft.client.OffsetAndMetadata;
 import io.lograft.client.OffsetReset;
@@ -17,6 +18,7 @@ import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.Operator;
 import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.model.Failure;
 import io.lograft.model.OffsetGaps;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
@@ -73,7 +75,13 @@ class StoredOffsetsTest {
 
             consumer.assign(ORDERS);
             consumer.seek(ORDERS, new OffsetAndMetadata(150, lostEpoch, ""));
-            assertThatThrownBy(() -> consumer.poll(Operator.WAIT)).hasMessageContaining("diverge at 100");
+            assertThatThrownBy(() -> consumer.poll(Operator.WAIT))
+                    .hasMessageContaining("diverge at 100")
+                    .isInstanceOfSatisfying(
+                            LograftException.class,
+                            truncated -> assertThat(truncated.failure().details())
+                                    .containsEntry(Failure.DIVERGING_OFFSET, "100")
+                                    .containsKey(Failure.PARTITION));
         }
         assertKafkaReads(150, 80);
         assertKafkaReads(90, 90);

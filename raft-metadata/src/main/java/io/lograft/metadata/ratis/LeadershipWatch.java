@@ -2,6 +2,7 @@ package io.lograft.metadata.ratis;
 
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.model.FutureErrors;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -139,7 +140,7 @@ final class LeadershipWatch implements AutoCloseable {
         } catch (RejectedExecutionException | CancellationException closed) {
             LOG.debug("closed while voter {} was looked for", silent, closed);
         } catch (ExecutionException e) {
-            throw new IllegalStateException(e.getCause());
+            throw new IllegalStateException(FutureErrors.unwrap(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

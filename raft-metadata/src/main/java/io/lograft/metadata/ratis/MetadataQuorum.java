@@ -8,6 +8,7 @@ import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FutureErrors;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -275,9 +276,7 @@ public final class MetadataQuorum implements AutoCloseable {
     }
 
     private static CommandReply refusalOf(Throwable failure) {
-        Throwable cause = failure instanceof java.util.concurrent.CompletionException && failure.getCause() != null
-                ? failure.getCause()
-                : failure;
+        Throwable cause = FutureErrors.unwrap(failure);
         return switch (cause) {
             case LeaderNotReadyException notReady ->
                 CommandReply.refused(ErrorCode.CONTROLLER_UNAVAILABLE, "the controller is not ready yet");

@@ -3,10 +3,10 @@ package io.lograft.metadata.ratis;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FutureErrors;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -136,7 +136,7 @@ final class RaftAdmin {
         if (cause == null) {
             return CommandReply.OK;
         }
-        Throwable root = cause instanceof CompletionException && cause.getCause() != null ? cause.getCause() : cause;
+        Throwable root = FutureErrors.unwrap(cause);
         LOG.info("{}: {}", what, root.toString());
         CommandReply refusal = refusal(root);
         return CommandReply.refused(refusal.error(), what + ": " + refusal.message());

@@ -30,11 +30,6 @@ public final class BucketLake implements LakeStore {
         this.access = access;
     }
 
-    /** The messages of that client name the settings of a broker, for which a worker has options. */
-    public static String withOptionNames(String message) {
-        return message.replace("remote.storage.url", "--to").replace("remote.storage.", "--s3-");
-    }
-
     @Override
     public Optional<byte[]> read(String url) throws IOException {
         return call(url, (bucket, key) -> {
@@ -103,7 +98,7 @@ public final class BucketLake implements LakeStore {
         String bucketUrl = S3Access.SCHEME + parts.group(1);
         Optional<String> fault = access.faultWith(bucketUrl);
         if (fault.isPresent()) {
-            throw new IOException(withOptionNames(fault.get()));
+            throw new IOException(fault.get());
         }
         S3Store bucket = buckets.computeIfAbsent(bucketUrl, first -> S3Store.open(first, access));
         for (int attempt = 1; ; attempt++) {
@@ -111,7 +106,7 @@ public final class BucketLake implements LakeStore {
                 return call.on(bucket, parts.group(2));
             } catch (StoreException failed) {
                 if (attempt == ATTEMPTS) {
-                    throw new IOException(withOptionNames(failed.getMessage()));
+                    throw new IOException(failed.getMessage());
                 }
             }
         }

@@ -59,6 +59,7 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.model.AddressText;
 import io.lograft.model.BrokerId;
+import io.lograft.model.FutureErrors;
 import io.lograft.proto.v1.ProbeResponse;
 import io.lograft.wire.CallTargetCheck;
 import java.io.IOException;
@@ -223,6 +224,7 @@ public final class BrokerNode implements AutoCloseable {
         readiness.noteFrom(this::note);
         readiness.alsoHoldsStops(controller::unusableVote);
         readiness.alsoAwaits(controller::missing, this::lastObstacle);
+        readiness.quorumWaitsFrom(controller::startupWaits);
         session.addListener(new UncleanElectionAlarm(config.brokerId(), metrics));
         session.addListener(new StoredExcesses(LOG::warn));
         NodeGauges gauges = new NodeGauges(metrics, config, session);
@@ -461,7 +463,7 @@ public final class BrokerNode implements AutoCloseable {
         } catch (TimeoutException e) {
             LOG.warn("{} is not done after {} ms; continuing", what, msMax);
         } catch (ExecutionException e) {
-            LOG.warn("{} failed: {}", what, String.valueOf(e.getCause()));
+            LOG.warn("{} failed: {}", what, String.valueOf(FutureErrors.unwrap(e)));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

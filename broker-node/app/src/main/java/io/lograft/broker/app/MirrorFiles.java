@@ -1,7 +1,7 @@
 package io.lograft.broker.app;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.kafka.source.ClientFile;
-import io.lograft.broker.mirror.MirrorException;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.setting.MirrorSettingTable;
 import io.lograft.model.ErrorCode;
@@ -23,7 +23,7 @@ public record MirrorFiles(Optional<String> directory) {
     private static final Pattern RELATIVE_KEYTAB = Pattern.compile("(\\skeyTab\\s*=\\s*\")(?!/|file:|\\$\\{)");
     private static final int BYTES_MAX = 1 << 20;
 
-    /** Has no settings for an empty name. Throws {@link MirrorException}. */
+    /** Has no settings for an empty name. Throws {@link RefusedException}. */
     public Map<String, String> read(Mirror.Source source) {
         String name = source.configFile();
         if (name.isEmpty()) {
@@ -64,7 +64,7 @@ public record MirrorFiles(Optional<String> directory) {
         return RELATIVE_KEYTAB.matcher(jaasEntry).replaceFirst("$1" + Matcher.quoteReplacement(start));
     }
 
-    private static MirrorException refusal(String message) {
-        return new MirrorException(ErrorCode.INVALID_CONFIG, message);
+    private static RefusedException refusal(String message) {
+        return new RefusedException(ErrorCode.INVALID_CONFIG, message);
     }
 }

@@ -1,9 +1,10 @@
 package io.lograft.broker.app;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.app.schema.HttpRegistry;
 import io.lograft.broker.app.schema.RegistryAddress;
 import io.lograft.broker.concurrent.Clock;
-import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.runtime.SourceSchemas;
 import io.lograft.broker.schema.copy.ForeignRegistry;
 import io.lograft.broker.schema.copy.MirroredRegistry;
@@ -106,7 +107,7 @@ final class MirrorRegistries {
         private String fetch(String path) throws IOException {
             try {
                 return registryOf(source.registryUrl(), files.read(source)).fetch(path);
-            } catch (IllegalArgumentException | MirrorException unusable) {
+            } catch (IllegalArgumentException | RefusedException unusable) {
                 throw new IOException(unusable.getMessage(), unusable);
             }
         }
@@ -136,7 +137,7 @@ final class MirrorRegistries {
                     var unused = store.change(SchemaIdJump.after(store.current(), jumpCount)::decide);
                     return null;
                 } catch (RegistryException refused) {
-                    throw new MirrorException(
+                    throw new RefusedException(
                             ErrorCode.UNAVAILABLE,
                             "the source's schema ids cannot be skipped: " + refused.getMessage());
                 }
@@ -149,7 +150,7 @@ final class MirrorRegistries {
                         try {
                             return work.run();
                         } catch (IOException failed) {
-                            throw MirrorException.ofSource("schemas cannot be copied: " + failed.getMessage());
+                            throw MirrorFailures.ofSource("schemas cannot be copied: " + failed.getMessage());
                         }
                     },
                     threads);

@@ -5,6 +5,7 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.TimeLimit;
 import io.lograft.broker.concurrent.Workers;
 import io.lograft.broker.health.HealthSettings;
+import io.lograft.broker.http.StartupWait;
 import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.metadata.command.CommandReply;
@@ -78,6 +79,9 @@ public final class ControllerNode implements AutoCloseable {
     private volatile VoterStart voterStart;
     /** The voters that are missing for the quorum to form; empty where it is not waited for. */
     private volatile String missing = "";
+
+    /** The kind of {@link #missing}, valid while that is not empty. */
+    private volatile Set<StartupWait> waits = Set.of();
     /** This directory was a voter's while this process ran. */
     private volatile boolean hasVoted;
 
@@ -235,6 +239,11 @@ public final class ControllerNode implements AutoCloseable {
         return missing;
     }
 
+    /** Returns what {@link #missing} describes, for programs. */
+    public Set<StartupWait> startupWaits() {
+        return missing.isEmpty() ? Set.of() : waits;
+    }
+
     /**
      * The reason why a voter's broker is not ready; empty where there is none, or where it does not vote.
      *
@@ -345,10 +354,13 @@ public final class ControllerNode implements AutoCloseable {
     }
 
     private void waitsFor(ClusterSearch.Finding finding) {
+        boolean isAlone = !(finding instanceof ClusterSearch.Finding.Unsure)
+                && facts.identity().getClusterId().isEmpty();
+        waits = isAlone ? Set.of(StartupWait.SECOND_BROKER) : Set.of();
         String reason = finding instanceof ClusterSearch.Finding.Unsure silent
                 ? "a cluster may run at " + silent.addresses() + "; waiting for its voters, so as not to found a second"
                         + " one. If a broker there has its own gRPC port, write its address as HOST:PORT/GRPC_PORT"
-                : facts.identity().getClusterId().isEmpty()
+                : isAlone
                         ? QuorumFormation.AWAITS_SECOND
                                 + ", to learn whether the cluster exists already. To create a new cluster with this"
                                 + " broker alone, set metadata.bootstrap.alone=true"
@@ -363,6 +375,7 @@ public final class ControllerNode implements AutoCloseable {
         try {
             Optional<List<Voter>> formation = directory.formation();
             if (formation.isEmpty()) {
+                waits = Set.of(StartupWait.ALL_VOTERS);
                 switch (new FormationRound(config, directory, transport, () -> isClosed, reason -> missing = reason)
                         .run()) {
                     case QuorumFormation.Outcome.Formed formed -> {

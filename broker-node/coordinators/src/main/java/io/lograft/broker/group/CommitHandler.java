@@ -85,9 +85,7 @@ final class CommitHandler {
     /** Kafka's code for a stale member epoch is fatal to a producer; after an illegal generation it aborts. */
     private static GroupReply.Refused forProducer(GroupReply.Refused refusal) {
         return new GroupReply.Refused(
-                refusal.code(),
-                refusal.message(),
-                refusal.reason().filter(reason -> reason != RefusalReason.STALE_MEMBER_EPOCH));
+                refusal.failure(), refusal.reason().filter(reason -> reason != RefusalReason.STALE_MEMBER_EPOCH));
     }
 
     private static Optional<GroupReply.Refused> refusalOfMember(

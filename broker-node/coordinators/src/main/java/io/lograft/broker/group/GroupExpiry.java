@@ -3,6 +3,7 @@ package io.lograft.broker.group;
 import io.lograft.broker.group.GroupRecord.GroupRemoved;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
@@ -147,12 +148,13 @@ final class GroupExpiry {
 
     /** The refusal for a group that does not exist; says so if the group has expired. */
     GroupReply.Refused unknown(String groupId, GroupContext context) {
-        String cause = expired.agoMs(groupId, context.nowMs())
-                .map(agoMs -> ": its offsets expired " + minutes(agoMs) + " ago, after "
-                        + minutes(settings.offsetsRetentionMs())
-                        + " without members or commits (offsets.retention.minutes)")
-                .orElse("");
-        return new GroupReply.Refused(ErrorCode.UNKNOWN_GROUP, "no group '" + groupId + "'" + cause);
+        Failure unknown = new Failure(ErrorCode.UNKNOWN_GROUP, "no group '" + groupId + "'");
+        return new GroupReply.Refused(expired.agoMs(groupId, context.nowMs())
+                .map(agoMs -> unknown.withDetail(Failure.EXPIRED_AGO_MS, agoMs)
+                        .withSuffix(": its offsets expired " + minutes(agoMs) + " ago, after "
+                                + minutes(settings.offsetsRetentionMs())
+                                + " without members or commits (offsets.retention.minutes)"))
+                .orElse(unknown));
     }
 
     private static String minutes(long ms) {

@@ -1,6 +1,8 @@
 package io.lograft.broker.group;
 
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FailedResult;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import java.util.List;
 import java.util.Optional;
@@ -11,9 +13,13 @@ import java.util.SortedMap;
 public sealed interface GroupReply {
 
     /** Refused; nothing changed. */
-    record Refused(ErrorCode code, String message, Optional<RefusalReason> reason) implements GroupReply {
+    record Refused(Failure failure, Optional<RefusalReason> reason) implements GroupReply, FailedResult {
+        public Refused(Failure failure) {
+            this(failure, Optional.empty());
+        }
+
         public Refused(ErrorCode code, String message) {
-            this(code, message, Optional.empty());
+            this(new Failure(code, message));
         }
 
         /** For a new member of a group that has no room. */
@@ -31,7 +37,7 @@ public sealed interface GroupReply {
         }
 
         public Refused because(RefusalReason why) {
-            return new Refused(code, message, Optional.of(why));
+            return new Refused(failure, Optional.of(why));
         }
     }
 

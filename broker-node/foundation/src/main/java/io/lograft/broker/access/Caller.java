@@ -92,10 +92,10 @@ public record Caller(
         return refusal(operation, Resource.topic(name))
                 .map(why -> !why.code().isDenial() || maySee(name)
                         ? why
-                        : new Failure(
+                        : Failure.ofHiddenTopic(
                                 why.code(),
-                                identity.principal() + " from " + identity.host() + " may not " + operation.word() + " "
-                                        + topic.inDenial()));
+                                identity.principal() + " from " + identity.host() + " may not " + operation.word(),
+                                topic));
     }
 
     /** For a producer with this name; see {@link ProducerNames}. */

@@ -152,8 +152,9 @@ public final class Gatekeeper {
 
     private Optional<Failure> refusalOfAnonymous(String host) {
         if (isEnforcing()) {
-            return Optional.of(Failure.unauthenticated("this cluster needs TLS and a certificate, password or token;"
-                    + " pass the client's files with --security DIR or LOGRAFT_SECURITY"));
+            return Optional.of(Failure.unauthenticated("this cluster needs TLS and a certificate, password or token")
+                    .withRemedy(Failure.Remedy.PROVIDE_CREDENTIALS)
+                    .withAdvice("pass the client's files with --security DIR or LOGRAFT_SECURITY"));
         }
         if (anonymousMs.size() < ANONYMOUS_HOSTS_MAX) {
             anonymousMs.put(host, clock.nowMs());

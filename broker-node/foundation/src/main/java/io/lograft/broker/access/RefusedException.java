@@ -2,19 +2,24 @@ package io.lograft.broker.access;
 
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
-import java.util.concurrent.CompletionException;
+import io.lograft.model.FutureErrors;
 
 /**
- * Carries a refusal to where its protocol answers. The message is for the caller, so it names no other user's rights. Has
- * no stack trace, as strangers can cause any number.
+ * The broker's one exception for a {@link Failure}. It carries the failure to the front that responds. The message is
+ * for the caller, so it contains no secret and no other user's permissions. There is no stack trace, because
+ * unauthenticated clients can cause any number of these.
  */
 public final class RefusedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private final transient Failure refusal;
+    private final Failure refusal;
 
     public RefusedException(Failure refusal) {
-        super(refusal.message(), null, false, false);
+        this(refusal, null);
+    }
+
+    public RefusedException(Failure refusal, Throwable cause) {
+        super(refusal.message(), cause, false, false);
         this.refusal = refusal;
     }
 
@@ -33,7 +38,7 @@ public final class RefusedException extends RuntimeException {
 
     /** The refusal in a future's failure; an unforeseen failure refuses too. */
     public static Failure in(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        Throwable cause = FutureErrors.unwrap(failure);
         return cause instanceof RefusedException refused
                 ? refused.refusal
                 : new Failure(
@@ -43,5 +48,14 @@ public final class RefusedException extends RuntimeException {
 
     public Failure refusal() {
         return refusal;
+    }
+
+    public ErrorCode code() {
+        return refusal.code();
+    }
+
+    /** Returns an exception whose message has one more sentence. */
+    public RefusedException and(String sentence) {
+        return new RefusedException(refusal.withSuffix(". " + sentence));
     }
 }

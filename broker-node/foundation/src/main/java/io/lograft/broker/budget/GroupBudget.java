@@ -1,6 +1,7 @@
 package io.lograft.broker.budget;
 
 import io.lograft.broker.usage.ClientKey;
+import io.lograft.model.Failure;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Bounds the heap of all groups that a broker coordinates. Safe for use by several threads. */
@@ -50,8 +51,8 @@ public final class GroupBudget {
         return bytes() / GROWTH_FACTOR < bytesMax;
     }
 
-    /** Counts a refusal, and returns its message. */
-    public String refuse(String groupId) {
+    /** Counts a refusal, and returns its failure. */
+    public Failure refuse(String groupId) {
         return refusals.refuse(
                 Limit.GROUP_STATE,
                 "the groups at this broker take " + bytes() + " bytes, so group '" + ClientKey.shortened(groupId)

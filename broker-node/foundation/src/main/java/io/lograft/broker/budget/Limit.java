@@ -3,6 +3,8 @@ package io.lograft.broker.budget;
 import io.lograft.metadata.setting.GroupSettingTable;
 import io.lograft.metadata.setting.NetworkSettingTable;
 import io.lograft.metadata.setting.RecordSettingTable;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 
 /** A reason for which a broker refuses or ends a connection or a call. */
 public enum Limit {
@@ -42,8 +44,8 @@ public enum Limit {
         return label;
     }
 
-    /** The message of a refusal. */
-    public String explain(String why) {
-        return why + " (limit " + label + ")";
+    /** Returns the failure for a refusal by this limit. Clients up to 0.5.0 look for the end of its message. */
+    public Failure failure(String why) {
+        return new Failure(ErrorCode.BUSY, why + " (limit " + label + ")").withLimit(label);
     }
 }

@@ -1,5 +1,6 @@
 package io.lograft.broker.budget;
 
+import io.lograft.model.Failure;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
@@ -11,14 +12,14 @@ public final class LimitCounts {
 
     private final Map<Limit, Long> counts = new ConcurrentHashMap<>();
 
-    /** Counts a refusal, and returns its message. Logs the 1st, 2nd, 4th and so on, so a flood cannot fill the log. */
-    public String refuse(Limit limit, String why) {
-        String message = limit.explain(why);
+    /** Counts a refusal, and returns its failure. Logs the 1st, 2nd, 4th and so on, so a flood cannot fill the log. */
+    public Failure refuse(Limit limit, String why) {
+        Failure failure = limit.failure(why);
         long count = counts.merge(limit, 1L, Long::sum);
         if (Long.bitCount(count) == 1) {
-            LOG.warn("{}; refusals by this limit so far: {}", message, count);
+            LOG.warn("{}; refusals by this limit so far: {}", failure.message(), count);
         }
-        return message;
+        return failure;
     }
 
     public long of(Limit limit) {

@@ -1,6 +1,7 @@
 package io.lograft.broker.budget;
 
 import io.lograft.broker.usage.ClientKey;
+import io.lograft.model.Failure;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -102,7 +103,7 @@ public final class ProducerBudget {
     }
 
     /** Why a leader must not take another producer of this client now; empty if it may. */
-    public Optional<String> refusal(Tenant tenant, String clientId, Promise promise, long nowMs) {
+    public Optional<Failure> refusal(Tenant tenant, String clientId, Promise promise, long nowMs) {
         // A new follower takes all producers in its leader's history for recent ones. That must not shut clients out.
         long counted = Math.min(states(), USUAL_REPLICAS * ledStates.get());
         long end = (long) (statesMax * (promise == Promise.UNTIL_EXPIRY ? NAMES_UP_TO : ADMITTED_UP_TO));

@@ -1,5 +1,6 @@
 package io.lograft.broker.concurrent;
 
+import io.lograft.model.FutureErrors;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
@@ -38,7 +39,7 @@ public final class TimeLimit {
             return Optional.of("not done after " + limit.toMillis() + " ms, and abandoned; it is at "
                     + Arrays.toString(worker.getStackTrace()));
         } catch (ExecutionException failed) {
-            return Optional.of("failed: " + failed.getCause());
+            return Optional.of("failed: " + FutureErrors.unwrap(failed));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.of("abandoned, because the waiting thread was interrupted");

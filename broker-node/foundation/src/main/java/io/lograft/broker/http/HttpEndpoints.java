@@ -5,6 +5,7 @@ import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.budget.Tenant;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -13,7 +14,11 @@ import java.util.stream.Stream;
 public final class HttpEndpoints {
 
     /** A state that is fine, or not, and one line for people. */
-    public record State(boolean isFine, String text) {}
+    public record State(boolean isFine, String text, Set<StartupWait> waits) {
+        public State(boolean isFine, String text) {
+            this(isFine, text, Set.of());
+        }
+    }
 
     /** How much {@code /metrics} tells; topics are there by {@code ?detail=topic}. */
     public enum Detail {
@@ -27,7 +32,10 @@ public final class HttpEndpoints {
     public static Routes.Handler probe(Supplier<State> state) {
         return request -> {
             State now = state.get();
-            return WebResponse.line(now.isFine() ? 200 : 503, now.text());
+            WebResponse response = WebResponse.line(now.isFine() ? 200 : 503, now.text());
+            return now.waits().isEmpty()
+                    ? response
+                    : response.with(StartupWait.HEADER, StartupWait.toHeader(now.waits()));
         };
     }
 

@@ -24,7 +24,8 @@ public final class UnreadResponses {
             if (!probe.hasRoom(0)) {
                 String why = tenant + " leaves too many responses unread";
                 return WebResponse.refusal(
-                        ErrorCode.BUSY, "BUSY: " + budgets.refusals().refuse(Limit.HTTP_RESPONSES, why));
+                        ErrorCode.BUSY,
+                        budgets.refusals().refuse(Limit.HTTP_RESPONSES, why).toString());
             }
         }
         WebResponse response = work.get();

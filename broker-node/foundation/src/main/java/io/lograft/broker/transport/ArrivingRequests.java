@@ -1,10 +1,14 @@
 package io.lograft.broker.transport;
 
-import io.grpc.Status;
+import com.google.rpc.Status;
+import io.grpc.protobuf.StatusProto;
 import io.lograft.broker.budget.Limit;
 import io.lograft.broker.budget.Pool;
 import io.lograft.client.transport.Http2Tuning;
 import io.lograft.client.transport.LinkWindows;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
+import io.lograft.wire.GrpcErrors;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
@@ -18,6 +22,7 @@ import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
@@ -230,19 +235,23 @@ final class ArrivingRequests extends Http2FrameListenerDecorator {
 
     private void refuse(Http2Stream stream, Limit limit, String why) throws Http2Exception {
         release(stream.getProperty(key));
-        String message = admission.budgets().refusals().refuse(limit, why);
+        Failure failure = admission.budgets().refusals().refuse(limit, why);
         // Trailers would wait behind responses that the client does not read.
         boolean canTell =
                 !stream.isTrailersSent() && !http2.encoder().flowController().hasFlowControlled(stream);
         listener.onRstStreamRead(context, stream.id(), Http2Error.CANCEL.code());
         if (canTell) {
-            Status.Code code =
-                    limit == Limit.REQUEST_TIME ? Status.Code.DEADLINE_EXCEEDED : Status.Code.RESOURCE_EXHAUSTED;
+            Status status = StatusProto.fromThrowable(GrpcErrors.exception(
+                    limit == Limit.REQUEST_TIME ? failure.withCode(ErrorCode.REQUEST_TIMED_OUT) : failure));
             Http2Headers trailers = new DefaultHttp2Headers();
             if (!stream.isHeadersSent()) {
                 trailers.status("200").set("content-type", "application/grpc");
             }
-            trailers.setInt("grpc-status", code.value()).set("grpc-message", message.replaceAll("[^ -$&-~]", "?"));
+            trailers.setInt("grpc-status", status.getCode())
+                    .set("grpc-message", failure.message().replaceAll("[^ -$&-~]", "?"))
+                    .set(
+                            "grpc-status-details-bin",
+                            Base64.getEncoder().withoutPadding().encodeToString(status.toByteArray()));
             http2.encoder().writeHeaders(context, stream.id(), trailers, 0, true, context.newPromise());
         }
         // gRPC's clients read ENHANCE_YOUR_CALM as RESOURCE_EXHAUSTED.

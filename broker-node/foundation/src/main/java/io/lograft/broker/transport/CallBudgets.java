@@ -18,7 +18,6 @@ import io.lograft.broker.budget.Limit;
 import io.lograft.broker.budget.MemoryUse;
 import io.lograft.broker.budget.Pool;
 import io.lograft.broker.budget.Tenant;
-import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.proto.v1.ReplicationServiceGrpc;
 import io.lograft.wire.GrpcErrors;
@@ -142,8 +141,7 @@ public final class CallBudgets extends ServerTransportFilter implements ServerIn
     }
 
     private <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Limit limit, String why) {
-        StatusRuntimeException busy =
-                GrpcErrors.exception(ErrorCode.BUSY, budgets.refusals().refuse(limit, why));
+        StatusRuntimeException busy = GrpcErrors.exception(budgets.refusals().refuse(limit, why));
         call.close(busy.getStatus(), busy.getTrailers());
         return new ServerCall.Listener<>() {};
     }

@@ -11,6 +11,7 @@ import io.lograft.broker.budget.MemoryUse;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.UnverifiedMemory;
 import io.lograft.client.transport.Http2Tuning;
+import io.lograft.model.Failure;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -167,7 +168,7 @@ public final class ConnectionAdmission {
     }
 
     /** Returns why the client is refused; its connection is left to the caller then. */
-    Optional<String> signIn(ConnectionPermit permit, String address, Tenant tenant) {
+    Optional<Failure> signIn(ConnectionPermit permit, String address, Tenant tenant) {
         Optional<Closing<ConnectionPermit>> closing = decide(all -> all.signIn(permit, address, tenant));
         if (closing.isPresent() && closing.get().connection() == permit) {
             return closing.map(own -> budgets.refusals().refuse(own.limit(), own.why()));

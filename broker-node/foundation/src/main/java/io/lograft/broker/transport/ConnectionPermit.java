@@ -3,6 +3,7 @@ package io.lograft.broker.transport;
 import io.lograft.broker.access.Identity;
 import io.lograft.broker.budget.Pool;
 import io.lograft.broker.budget.Tenant;
+import io.lograft.model.Failure;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import java.net.InetSocketAddress;
@@ -52,14 +53,14 @@ public final class ConnectionPermit {
      * Makes the connection count as a client's or a broker's, if it does not yet. Returns why there is no room for it;
      * the caller then tells the client if it can, and calls {@link #close}.
      */
-    public Optional<String> signIn(Identity who) {
+    public Optional<Failure> signIn(Identity who) {
         if (who.isBroker()) {
             signInBroker();
         }
         if (isSettled) {
             return Optional.empty();
         }
-        Optional<String> refusal = admission.signIn(this, who.host(), Tenant.of(who));
+        Optional<Failure> refusal = admission.signIn(this, who.host(), Tenant.of(who));
         if (refusal.isEmpty()) {
             countFor(Tenant.of(who));
         }

@@ -2,10 +2,16 @@ package io.lograft.broker.transport;
 
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FailedResult;
+import io.lograft.model.Failure;
 
 /** The broker that coordinates a key or leads a partition, or why there is none. */
 public sealed interface Destination {
     record Found(BrokerId broker) implements Destination {}
 
-    record Missing(ErrorCode code, String message) implements Destination {}
+    record Missing(Failure failure) implements Destination, FailedResult {
+        public Missing(ErrorCode code, String message) {
+            this(new Failure(code, message));
+        }
+    }
 }

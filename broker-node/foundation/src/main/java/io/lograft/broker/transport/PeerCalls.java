@@ -9,6 +9,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.wire.GrpcErrors;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -65,8 +66,8 @@ public interface PeerCalls {
         Context served = Context.ROOT.attach();
         try {
             return switch (destination) {
-                case Destination.Missing(ErrorCode code, String message) ->
-                    CompletableFuture.failedFuture(GrpcErrors.exception(code, message));
+                case Destination.Missing(Failure failure) ->
+                    CompletableFuture.failedFuture(GrpcErrors.exception(failure));
                 case Destination.Found(BrokerId broker) ->
                     channelTo(broker).isPresent()
                             ? ask(broker, method, request, timeoutMs)

@@ -6,7 +6,6 @@ import io.lograft.broker.budget.LimitCounts;
 import io.lograft.broker.budget.Pool;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.client.transport.Http2Tuning;
-import io.lograft.model.ErrorCode;
 import io.lograft.wire.GrpcErrors;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -65,7 +64,6 @@ final class RelayWindow {
     /** Counts a refusal, and returns the end of its call. */
     private StatusRuntimeException refusal() {
         return GrpcErrors.exception(
-                ErrorCode.BUSY,
                 refusals.refuse(Limit.RELAYED_RESPONSES, tenant + " leaves too many relayed streams unread"));
     }
 }

@@ -6,9 +6,9 @@ import io.lograft.broker.access.RefusedException;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
+import io.lograft.model.FutureErrors;
 import io.lograft.wire.GrpcErrors;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -57,7 +57,7 @@ public final class Responder {
     public static <R> void answerLater(
             StreamObserver<R> client, CompletableFuture<R> later, Function<Throwable, Failure> otherwise) {
         var unused = later.whenComplete((response, thrown) -> {
-            Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+            Throwable cause = FutureErrors.unwrap(thrown);
             if (thrown == null) {
                 answer(client, response);
             } else if (cause instanceof StatusRuntimeException status) {
@@ -65,7 +65,7 @@ public final class Responder {
             } else {
                 Failure failure =
                         cause instanceof RefusedException refused ? refused.refusal() : otherwise.apply(cause);
-                refuse(client, failure.code(), failure.message());
+                client.onError(GrpcErrors.exception(failure));
             }
         });
     }

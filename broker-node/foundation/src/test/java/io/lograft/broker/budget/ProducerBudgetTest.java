@@ -2,6 +2,7 @@ package io.lograft.broker.budget;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.model.Failure;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -61,6 +62,7 @@ final class ProducerBudgetTest {
     }
 
     private Optional<String> refusal(String user) {
-        return budget.refusal(new Tenant(user), "job", ProducerBudget.Promise.WHILE_IT_RETRIES, 0);
+        return budget.refusal(new Tenant(user), "job", ProducerBudget.Promise.WHILE_IT_RETRIES, 0)
+                .map(Failure::message);
     }
 }

@@ -128,6 +128,7 @@ final class ConnectionAdmissionTest {
         publish(fourth).onNext(record(100));
         assertEnded(
                 fourth, ErrorCode.BUSY, "address 127.0.0.1 has too many calls open at this broker (limit open-calls)");
+        assertThat(GrpcErrors.of(fourth.failure.join()).failure().limit()).isEqualTo("open-calls");
 
         firstAtServer.request(1);
         first.onNext(record(7));

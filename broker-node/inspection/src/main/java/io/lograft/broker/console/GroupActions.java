@@ -72,7 +72,7 @@ record GroupActions(Groups groups, Caller caller, Query query) {
 
     private void demandRead(String topic) {
         caller.refusal(Operation.READ, Resource.topic(topic)).ifPresent(why -> {
-            throw new LograftException(why.code(), why.message());
+            throw new LograftException(why);
         });
     }
 

@@ -8,6 +8,7 @@ import io.lograft.client.ProducerOptions;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.RecordMetadata;
 import io.lograft.client.RestoreAdmin;
+import io.lograft.model.FutureErrors;
 import io.lograft.model.TopicId;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -87,7 +88,7 @@ record TopicActions(Visit visit) {
             RecordMetadata written = producer.send(record).join();
             return new Produced(written.partition(), written.offset());
         } catch (CompletionException failed) {
-            throw failed.getCause() instanceof LograftException refused ? refused : failed;
+            throw FutureErrors.unwrap(failed) instanceof LograftException refused ? refused : failed;
         }
     }
 

@@ -1,6 +1,8 @@
 package io.lograft.broker.log;
 
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FailedResult;
+import io.lograft.model.Failure;
 import io.lograft.record.BatchHeader;
 import java.util.List;
 
@@ -27,5 +29,9 @@ public sealed interface AppendResult {
     }
 
     /** Nothing was appended: the batches are damaged or do not continue the log. */
-    record Refused(ErrorCode error, String message) implements AppendResult {}
+    record Refused(Failure failure) implements AppendResult, FailedResult {
+        public Refused(ErrorCode code, String message) {
+            this(new Failure(code, message));
+        }
+    }
 }

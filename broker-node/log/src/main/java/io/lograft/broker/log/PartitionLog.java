@@ -17,6 +17,7 @@ import io.lograft.broker.log.state.RemoteSpan;
 import io.lograft.broker.log.state.SegmentInfo;
 import io.lograft.broker.log.state.SequenceCheck;
 import io.lograft.model.EpochStart;
+import io.lograft.model.Failure;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -370,7 +371,8 @@ public final class PartitionLog {
     }
 
     /** Why the leader cannot remember the producer of a client's batch now. Empty for a producer that it knows. */
-    public Optional<String> refusalOfProducer(BatchHeader batch, Supplier<Tenant> tenant, String clientId, long nowMs) {
+    public Optional<Failure> refusalOfProducer(
+            BatchHeader batch, Supplier<Tenant> tenant, String clientId, long nowMs) {
         if (!batch.hasProducer() || contents.producers().knows(batch.producerId())) {
             return Optional.empty();
         }

@@ -116,7 +116,7 @@ final class PartitionLogTest {
     private static void assertRefused(LogHarness harness, ByteBuffer batches, String why) throws IOException {
         assertThat(harness.log.appendAsFollower(batches, 900))
                 .isInstanceOfSatisfying(AppendResult.Refused.class, refused -> {
-                    assertThat(refused.error()).isEqualTo(ErrorCode.CORRUPT_BATCH);
+                    assertThat(refused.code()).isEqualTo(ErrorCode.CORRUPT_BATCH);
                     assertThat(refused.message()).contains(why);
                 });
     }

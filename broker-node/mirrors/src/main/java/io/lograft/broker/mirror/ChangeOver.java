@@ -1,5 +1,6 @@
 package io.lograft.broker.mirror;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.mirror.ChangeOverEvent.Access;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Mirror;
@@ -110,17 +111,17 @@ public final class ChangeOver implements ChangeOverCore {
     /** Null unless the attempt has failed. */
     private ChangeOverUndo undo;
 
-    /** Throws {@link MirrorException} for a request that cannot work. The id is random, and not 0. */
+    /** Throws {@link RefusedException} for a request that cannot work. The id is random, and not 0. */
     public ChangeOver(Request request, ClusterImage image, long id, BrokerId self) {
         this.request = request;
         this.mirror = image.mirrors()
                 .named(request.mirror())
-                .orElseThrow(() -> MirrorException.of(MirrorRules.unknown(request.mirror())));
+                .orElseThrow(() -> MirrorFailures.of(MirrorRules.unknown(request.mirror())));
         this.log = AttemptLog.of(image, mirror.name(), id, self.value());
         this.topics = chosen(image);
         boolean isRunning = mirror.state() == Mirror.State.RUNNING;
         if (!request.isFailover() && !isRunning && !topics.isEmpty()) {
-            throw new MirrorException(
+            throw new RefusedException(
                     ErrorCode.UNSAFE_CHANGE, "mirror " + mirror.name() + " is paused; resume it first");
         }
         this.phase = request.isFailover() || !isRunning ? Phase.STOP : Phase.SYNC;
@@ -135,7 +136,7 @@ public final class ChangeOver implements ChangeOverCore {
                         links.put(image.topic(link.topic()).orElseThrow().name(), link));
         for (String name : request.topics()) {
             if (!links.containsKey(name)) {
-                throw new MirrorException(
+                throw new RefusedException(
                         ErrorCode.UNKNOWN_TOPIC,
                         "mirror " + mirror.name() + " has no topic '" + TopicRules.abbreviate(name) + "'");
             }
@@ -164,14 +165,14 @@ public final class ChangeOver implements ChangeOverCore {
             boolean hasNothingToDo =
                     !hasBegun && topics.isEmpty() && (!endsMirror() || mirror.state() == Mirror.State.ENDED);
             return hasNothingToDo ? succeed() : ask(phase, image);
-        } catch (MirrorException failure) {
+        } catch (RefusedException failure) {
             return giveUp(failure, image, nowMs);
         }
     }
 
     private void checkStillPossible(ClusterImage image) {
         if (hasBegun && log.isReplaced(image)) {
-            throw new MirrorException(
+            throw new RefusedException(
                     ErrorCode.UNSAFE_CHANGE,
                     "another promotion or failover of mirror " + mirror.name() + " has taken over, or this broker was"
                             + " taken for dead; see \"lograft mirror describe\"");
@@ -213,7 +214,7 @@ public final class ChangeOver implements ChangeOverCore {
 
     private ChangeOverEffect answered(ChangeOverEvent event, ClusterImage image, long nowMs) {
         return switch (event) {
-            case ChangeOverEvent.Failed(MirrorException trouble) -> troubled(trouble, nowMs);
+            case ChangeOverEvent.Failed(RefusedException trouble) -> troubled(trouble, nowMs);
             case ChangeOverEvent.TopicsSynced synced -> synced(synced, image);
             case ChangeOverEvent.Done done when phase == Phase.SKIP_IDS -> complete(image, nowMs);
             case ChangeOverEvent.Done done -> stored(image, nowMs);
@@ -249,7 +250,7 @@ public final class ChangeOver implements ChangeOverCore {
         };
     }
 
-    private ChangeOverEffect troubled(MirrorException trouble, long nowMs) {
+    private ChangeOverEffect troubled(RefusedException trouble, long nowMs) {
         if (phase == Phase.SPREAD) {
             return succeed();
         }
@@ -454,13 +455,13 @@ public final class ChangeOver implements ChangeOverCore {
         return new ChangeOverEffect.Wait(LOOK_MS);
     }
 
-    private ChangeOverEffect giveUp(MirrorException failure, ClusterImage image, long nowMs) {
+    private ChangeOverEffect giveUp(RefusedException failure, ClusterImage image, long nowMs) {
         // Without stored steps, a refused completion may have made some topics writable.
         if (!hasBegun || (phase == Phase.COMPLETE && !log.isStored())) {
             return new ChangeOverEffect.Fail(failure);
         }
         foundFrozen.removeAll(image.mirrors().progress(mirror.name()).frozen());
-        MirrorException cause = foundFrozen.isEmpty() || log.isReplaced(image)
+        RefusedException cause = foundFrozen.isEmpty() || log.isReplaced(image)
                 ? failure
                 : failure.and("These topics had read.only=true at the source already, and keep it: "
                         + Amount.some(List.copyOf(foundFrozen)));
@@ -472,14 +473,14 @@ public final class ChangeOver implements ChangeOverCore {
         return request.topics().isEmpty();
     }
 
-    private MirrorException refusal(String obstacle) {
-        return new MirrorException(
+    private RefusedException refusal(String obstacle) {
+        return new RefusedException(
                 ErrorCode.UNSAFE_CHANGE,
                 "no topic of mirror " + mirror.name() + " was made writable, because " + obstacle);
     }
 
-    private MirrorException unknownOutcome(MirrorException trouble) {
-        MirrorException unknown = new MirrorException(
+    private RefusedException unknownOutcome(RefusedException trouble) {
+        RefusedException unknown = new RefusedException(
                 ErrorCode.OUTCOME_UNKNOWN,
                 "it is not known whether the topics of mirror " + mirror.name() + " have become writable: "
                         + trouble.getMessage() + ". Repeat the command");

@@ -1,5 +1,6 @@
 package io.lograft.broker.mirror;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.metadata.command.MirrorChange;
 import java.util.List;
 import java.util.SortedSet;
@@ -38,5 +39,5 @@ public sealed interface ChangeOverEffect {
     record Succeed(SortedSet<String> topics, List<String> notes) implements ChangeOverEffect {}
 
     /** The run is over. */
-    record Fail(MirrorException cause) implements ChangeOverEffect {}
+    record Fail(RefusedException cause) implements ChangeOverEffect {}
 }

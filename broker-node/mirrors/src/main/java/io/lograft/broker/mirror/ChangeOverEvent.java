@@ -1,5 +1,6 @@
 package io.lograft.broker.mirror;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.model.TopicPartition;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +12,7 @@ public sealed interface ChangeOverEvent {
     /** The effect is carried out. It is also the first event of a run. */
     record Done() implements ChangeOverEvent {}
 
-    record Failed(MirrorException cause) implements ChangeOverEvent {}
+    record Failed(RefusedException cause) implements ChangeOverEvent {}
 
     /**
      * The source's selected topics were compared with those here.

@@ -1,5 +1,6 @@
 package io.lograft.broker.mirror;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.invariant.Check;
 import io.lograft.broker.mirror.ChangeOverEvent.Access;
 import io.lograft.metadata.command.MirrorProgress;
@@ -47,7 +48,7 @@ public final class ChangeOverUndo implements ChangeOverCore {
     private final Collection<TopicId> topics;
 
     /** Why the attempt has failed; empty if no operator waits. */
-    private final Optional<MirrorException> cause;
+    private final Optional<RefusedException> cause;
 
     /** The topics that may still be read-only at the source. */
     private final SortedSet<String> frozen;
@@ -58,7 +59,7 @@ public final class ChangeOverUndo implements ChangeOverCore {
     private boolean isStepStored;
 
     private ChangeOverUndo(
-            AttemptLog log, Collection<TopicId> topics, Set<String> frozen, Optional<MirrorException> cause) {
+            AttemptLog log, Collection<TopicId> topics, Set<String> frozen, Optional<RefusedException> cause) {
         this.log = log;
         this.topics = List.copyOf(topics);
         this.frozen = new TreeSet<>(frozen);
@@ -67,7 +68,8 @@ public final class ChangeOverUndo implements ChangeOverCore {
     }
 
     /** For the attempt's own run, which tries once and then fails with the cause. */
-    static ChangeOverUndo after(MirrorException cause, AttemptLog log, Collection<TopicId> topics, Set<String> frozen) {
+    static ChangeOverUndo after(
+            RefusedException cause, AttemptLog log, Collection<TopicId> topics, Set<String> frozen) {
         return new ChangeOverUndo(log, topics, frozen, Optional.of(cause));
     }
 
@@ -94,7 +96,7 @@ public final class ChangeOverUndo implements ChangeOverCore {
             return ask(phase, image);
         }
         return switch (event) {
-            case ChangeOverEvent.Failed(MirrorException failure)
+            case ChangeOverEvent.Failed(RefusedException failure)
             when phase == Phase.STORING -> notStored(failure, image);
             case ChangeOverEvent.Failed failed -> later(frozen.isEmpty() ? Phase.CLEARING : Phase.CHECKING);
             case ChangeOverEvent.Done done when phase == Phase.STORING -> stored(image);
@@ -136,7 +138,7 @@ public final class ChangeOverUndo implements ChangeOverCore {
         return frozen.isEmpty() ? thawed(image) : ask(Phase.THAWING, image);
     }
 
-    private ChangeOverEffect notStored(MirrorException failure, ClusterImage image) {
+    private ChangeOverEffect notStored(RefusedException failure, ClusterImage image) {
         if (cause.isEmpty()) {
             // The next undo starts from newer metadata.
             return new ChangeOverEffect.Fail(failure);

@@ -5,6 +5,7 @@ import io.lograft.access.AccessRule;
 import io.lograft.access.Names;
 import io.lograft.access.Resource;
 import io.lograft.access.RoleMember;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.metadata.access.AccessCheck;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
@@ -24,7 +25,7 @@ import java.util.stream.Collectors;
  */
 public record CopiedAcls(List<AccessRule> rules, List<String> notes) {
 
-    /** Throws {@link MirrorException} if the ACLs cannot be copied safely into a cluster with these entries. */
+    /** Throws {@link RefusedException} if the ACLs cannot be copied safely into a cluster with these entries. */
     public static CopiedAcls of(SourceCluster.Acls source, Collection<AccessEntry> here) {
         List<AccessRule> rules = new ArrayList<>();
         List<String> left = new ArrayList<>(source.foreign());
@@ -102,8 +103,8 @@ public record CopiedAcls(List<AccessRule> rules, List<String> notes) {
                 .toList();
     }
 
-    private static MirrorException refusal(String reason) {
-        return new MirrorException(
+    private static RefusedException refusal(String reason) {
+        return new RefusedException(
                 ErrorCode.UNSAFE_CHANGE, "the copied ACLs would admit users whom the source refuses: " + reason);
     }
 }

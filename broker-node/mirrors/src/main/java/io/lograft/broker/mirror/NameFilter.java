@@ -2,6 +2,7 @@ package io.lograft.broker.mirror;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.group.ExpandedLength;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.control.TopicRules;
@@ -20,7 +21,7 @@ public final class NameFilter {
     private final List<Pattern> excludedTopics;
     private final List<Pattern> groups;
 
-    /** Throws {@link MirrorException} for a pattern that is not valid. */
+    /** Throws {@link RefusedException} for a pattern that is not valid. */
     public NameFilter(Mirror.Selection selection) {
         topics = compiled(selection.topics());
         excludedTopics = compiled(selection.excludedTopics());
@@ -34,7 +35,7 @@ public final class NameFilter {
                                 .mapToLong(pattern -> ExpandedLength.of(pattern, CHARS_MAX))
                                 .sum()
                         > CHARS_MAX) {
-            throw new MirrorException(
+            throw new RefusedException(
                     ErrorCode.INVALID_REQUEST,
                     "a mirror takes at most " + PATTERNS_MAX + " patterns of each kind, with " + CHARS_MAX
                             + " characters in all when their repetitions are written out");
@@ -46,7 +47,7 @@ public final class NameFilter {
         try {
             return Pattern.compile(pattern);
         } catch (PatternSyntaxException wrong) {
-            throw new MirrorException(
+            throw new RefusedException(
                     ErrorCode.INVALID_REQUEST,
                     "'" + TopicRules.abbreviate(pattern) + "' is not a regular expression such as 'orders.*': "
                             + wrong.getDescription());

@@ -1,5 +1,6 @@
 package io.lograft.broker.mirror;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
@@ -13,13 +14,13 @@ public enum OffsetCopy {
     /** That of a promotion, after the topics have stopped. */
     LAST;
 
-    /** To be called right before offsets are changed here. It throws a {@link MirrorException} that can be retried. */
+    /** To be called right before offsets are changed here. It throws a {@link RefusedException} that can be retried. */
     public void requireTurn(Collection<PartitionId> partitions, ClusterImage image) {
         boolean isStopped = partitions.stream()
                 .flatMap(partition -> image.mirrors().link(partition.topic()).stream())
                 .anyMatch(link -> link.state() != TopicLink.State.MIRRORING);
         if (this == REGULAR && isStopped) {
-            throw new MirrorException(ErrorCode.BUSY, "a promotion or failover has stopped their topics");
+            throw new RefusedException(ErrorCode.BUSY, "a promotion or failover has stopped their topics");
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.lograft.broker.mirror;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.mirror.OffsetBarrier.Reading;
 import io.lograft.broker.mirror.SourceCluster.GroupState;
 import io.lograft.metadata.command.MetadataCommand;
@@ -106,7 +107,7 @@ public record QueueCopy(SortedMap<String, String> settings, SortedMap<PartitionI
                         .filter(link -> link.mirror().equals(mirror))
                         .isEmpty());
         if (readsOthers) {
-            throw new MirrorException(
+            throw new RefusedException(
                     ErrorCode.INVALID_REQUEST, "a queue of that name reads topics here that this mirror does not copy");
         }
     }

@@ -2,6 +2,7 @@ package io.lograft.broker.mirror;
 
 import io.lograft.access.AccessEntry;
 import io.lograft.access.AccessRule;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.util.Collection;
@@ -15,7 +16,7 @@ import java.util.function.Predicate;
 
 /**
  * The cluster that a mirror copies. For one thread, on which the futures complete during {@link #poll}. Every future
- * completes in limited time, or fails with a {@link MirrorException}. Brokers are known by the last {@link #view}.
+ * completes in limited time, or fails with a {@link RefusedException}. Brokers are known by the last {@link #view}.
  */
 public interface SourceCluster extends AutoCloseable {
 
@@ -114,7 +115,7 @@ public interface SourceCluster extends AutoCloseable {
         try {
             return future.join();
         } catch (CompletionException failed) {
-            throw MirrorException.of(failed);
+            throw MirrorFailures.of(failed);
         }
     }
 

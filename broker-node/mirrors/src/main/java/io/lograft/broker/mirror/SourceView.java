@@ -1,5 +1,6 @@
 package io.lograft.broker.mirror;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.control.TopicRules;
@@ -56,10 +57,10 @@ public record SourceView(
                         + TopicRules.abbreviate(clusterId) + " now, not to " + source.clusterId());
     }
 
-    /** This view. Throws {@link MirrorException} if it is of another cluster than the mirror's source. */
+    /** This view. Throws {@link RefusedException} if it is of another cluster than the mirror's source. */
     public SourceView checkedFor(Mirror mirror) {
         replacement(mirror).ifPresent(reason -> {
-            throw MirrorException.ofSource(reason);
+            throw MirrorFailures.ofSource(reason);
         });
         return this;
     }

@@ -7,6 +7,7 @@ import static io.lograft.metadata.command.TopicLink.State.MIRRORING;
 import static io.lograft.metadata.command.TopicLink.State.PROMOTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.mirror.ModelChangeOver.Run;
 import io.lograft.metadata.command.Feature;
@@ -124,7 +125,7 @@ final class ChangeOverTest {
                 return;
             }
             var unused = run.act();
-            run.on(new ChangeOverEvent.Failed(new MirrorException(ErrorCode.OUTCOME_UNKNOWN, "lost")));
+            run.on(new ChangeOverEvent.Failed(new RefusedException(ErrorCode.OUTCOME_UNKNOWN, "lost")));
 
             assertThat(run.notes()).isEmpty();
             assertThat(fresh.states()).as("answer " + lost).containsOnly(PROMOTED);

@@ -1,5 +1,6 @@
 package io.lograft.broker.mirror;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.broker.mirror.ChangeOverEvent.Access;
@@ -108,13 +109,13 @@ final class ModelChangeOver {
 
         List<String> notes() {
             until(any -> isOver());
-            if (effect instanceof ChangeOverEffect.Fail(MirrorException cause)) {
+            if (effect instanceof ChangeOverEffect.Fail(RefusedException cause)) {
                 throw cause;
             }
             return ((ChangeOverEffect.Succeed) effect).notes();
         }
 
-        MirrorException failure() {
+        RefusedException failure() {
             until(any -> isOver());
             return ((ChangeOverEffect.Fail) effect).cause();
         }
@@ -160,7 +161,7 @@ final class ModelChangeOver {
             case ChangeOverEffect.Succeed over -> throw new AssertionError(over);
             case ChangeOverEffect.Fail over -> throw new AssertionError(over);
             case ChangeOverEffect any
-            when isSourceDown -> new ChangeOverEvent.Failed(MirrorException.ofSource("the source is down"));
+            when isSourceDown -> new ChangeOverEvent.Failed(MirrorFailures.ofSource("the source is down"));
             case ChangeOverEffect.SyncTopics sync ->
                 new ChangeOverEvent.TopicsSynced(
                         copied.stream()
@@ -201,7 +202,7 @@ final class ModelChangeOver {
             CommandReply reply =
                     isQuorumDown ? CommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "no controller") : change(change);
             if (!reply.isOk()) {
-                return new ChangeOverEvent.Failed(MirrorException.of(reply));
+                return new ChangeOverEvent.Failed(MirrorFailures.of(reply));
             }
         }
         return new ChangeOverEvent.Done();

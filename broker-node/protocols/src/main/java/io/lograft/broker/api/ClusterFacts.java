@@ -5,6 +5,7 @@ import io.lograft.broker.service.Leaderships;
 import io.lograft.broker.transport.Destination;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.proto.v1.BrokerEndpoint;
 import io.lograft.proto.v1.LeaderHint;
 import java.util.Optional;
@@ -28,7 +29,7 @@ public interface ClusterFacts extends Leaderships {
     /** The address of a coordinator. Throws {@link RefusedException} if there is none. */
     default BrokerEndpoint coordinatorAt(Destination coordinator) {
         return switch (coordinator) {
-            case Destination.Missing(ErrorCode code, String message) -> throw new RefusedException(code, message);
+            case Destination.Missing(Failure failure) -> throw new RefusedException(failure);
             case Destination.Found(BrokerId broker) ->
                 endpoint(broker)
                         .orElseThrow(() -> new RefusedException(

@@ -19,8 +19,8 @@ public final class Failures {
         return of(refusal.error(), refusal.message());
     }
 
-    /** A refusal for lack of a right. */
+    /** Encodes a failure with all its data. */
     public static io.lograft.proto.v1.Failure of(Failure refusal) {
-        return of(refusal.code(), refusal.message());
+        return ErrorCodes.failure(refusal);
     }
 }

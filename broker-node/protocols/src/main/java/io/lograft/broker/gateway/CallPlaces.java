@@ -6,7 +6,6 @@ import io.lograft.broker.budget.LimitCounts;
 import io.lograft.broker.budget.Pool;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.concurrent.BoundedTasks;
-import io.lograft.model.ErrorCode;
 import io.lograft.wire.GrpcErrors;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -47,7 +46,7 @@ final class CallPlaces implements AutoCloseable {
         String why = tenant + " has its share of the " + places.held()
                 + " such calls that are open at this broker already; one user may have " + places.shareMax()
                 + " at most";
-        return Optional.of(GrpcErrors.exception(ErrorCode.BUSY, refusals.refuse(limit, why)));
+        return Optional.of(GrpcErrors.exception(refusals.refuse(limit, why)));
     }
 
     @Override

@@ -7,7 +7,6 @@ import io.grpc.stub.StreamObserver;
 import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
 import io.lograft.wire.GrpcErrors;
-import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,7 +65,7 @@ abstract class GatewaySession<Q, R> implements StreamObserver<Q> {
         } catch (InterruptedException stopped) {
             stop();
         } catch (LograftException e) {
-            end(GrpcErrors.exception(e.code(), e.reason(), Map.of()));
+            end(GrpcErrors.exception(e.failure()));
         } catch (RuntimeException e) {
             // The embedded client's fault must not end the broker, whose own state it does not touch.
             LOG.error("a {} stream failed", method, e);

@@ -38,7 +38,6 @@ import io.lograft.proto.v1.WorkRequest;
 import io.lograft.proto.v1.WorkResponse;
 import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.WireIsolation;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -365,8 +364,8 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
         try {
             answer = work.get();
         } catch (LograftException e) {
-            response.onError(
-                    GrpcErrors.exception(e.code(), e.reason(), topic.isEmpty() ? Map.of() : Map.of("topic", topic)));
+            response.onError(GrpcErrors.exception(
+                    topic.isEmpty() ? e.failure() : e.failure().withDetail("topic", topic)));
             return;
         } catch (RuntimeException e) {
             // The embedded client's fault must not end the broker, whose own state it does not touch.

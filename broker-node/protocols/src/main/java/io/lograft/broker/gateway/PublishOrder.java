@@ -1,9 +1,9 @@
 package io.lograft.broker.gateway;
 
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.proto.v1.PublishBatchRequest;
 import io.lograft.record.NamedProducerId;
-import java.util.Map;
 
 /**
  * Checks the requests of one Publish stream: the name comes first and stays, sequences rise, and no batch is too long.
@@ -16,16 +16,13 @@ final class PublishOrder {
     private String producerName = "";
     private long lastSequence;
 
-    /** Why a stream cannot go on. */
-    record Breach(ErrorCode code, String message, Map<String, String> details) {}
-
     /** The name that the stream began with, empty for none. */
     String producerName() {
         return producerName;
     }
 
     /** Records the next request; answers why it must not come here, null if it may. */
-    Breach next(PublishBatchRequest request) {
+    Failure next(PublishBatchRequest request) {
         int count = request.getRecordsCount();
         if (count > BATCH_RECORDS_MAX) {
             return invalid("a batch has " + count + " records, at most " + BATCH_RECORDS_MAX + " are allowed");
@@ -49,30 +46,31 @@ final class PublishOrder {
         return producerName.isEmpty() ? checkUnnamed(first) : checkSequences(first, count);
     }
 
-    private static Breach checkUnnamed(long sequence) {
+    private static Failure checkUnnamed(long sequence) {
         return sequence == 0 ? null : invalid("sequence " + sequence + " on a stream without a producer_name");
     }
 
-    private Breach checkSequences(long first, int count) {
-        Breach breach = checkSequence(first);
+    private Failure checkSequences(long first, int count) {
+        Failure breach = checkSequence(first);
         return breach != null || count == 1 ? breach : checkSequence(first + count - 1);
     }
 
-    private Breach checkSequence(long sequence) {
+    private Failure checkSequence(long sequence) {
         if (sequence < 1 || sequence > NamedProducerId.SEQUENCE_MAX) {
             return invalid("sequence " + sequence + " is not in 1.." + NamedProducerId.SEQUENCE_MAX);
         }
         if (sequence <= lastSequence) {
-            return new Breach(
-                    ErrorCode.OUT_OF_ORDER_SEQUENCE,
-                    "sequence " + sequence + " after " + lastSequence + "; sequences of a stream have to rise",
-                    Map.of("sequence", Long.toString(sequence), "last_sequence", Long.toString(lastSequence)));
+            return new Failure(
+                            ErrorCode.OUT_OF_ORDER_SEQUENCE,
+                            "sequence " + sequence + " after " + lastSequence + "; sequences of a stream have to rise")
+                    .withDetail("sequence", sequence)
+                    .withDetail("last_sequence", lastSequence);
         }
         lastSequence = sequence;
         return null;
     }
 
-    private static Breach invalid(String message) {
-        return new Breach(ErrorCode.INVALID_REQUEST, message, Map.of());
+    private static Failure invalid(String message) {
+        return new Failure(ErrorCode.INVALID_REQUEST, message);
     }
 }

@@ -87,9 +87,9 @@ final class PublishSession<Q, R> extends GatewaySession<Q, R> {
         if (request.getPartialResponses()) {
             unanswered.allowPartialResponses();
         }
-        PublishOrder.Breach breach = order.next(request);
+        Failure breach = order.next(request);
         if (breach != null) {
-            ending = GrpcErrors.exception(breach.code(), breach.message(), breach.details());
+            ending = GrpcErrors.exception(breach);
             hasEnded = true;
         } else if (!memory.tryCover(
                 unanswered.heldBytes() + request.getSerializedSize() + count * (long) RECORD_OVERHEAD_BYTES)) {
@@ -148,7 +148,7 @@ final class PublishSession<Q, R> extends GatewaySession<Q, R> {
             Consumer<PublishResponse.Builder> answer = answerTo(entry.pending(), index, record.getSerializedSize());
             Optional<Failure> refusal = byTopic.computeIfAbsent(record.getTopic(), refusals);
             if (refusal.isPresent()) {
-                answer.accept(failure(refusal.get().code(), refusal.get().message()));
+                answer.accept(failure(refusal.get()));
             } else {
                 write(record, entry.request().getFirstSequence() + index, answer);
             }
@@ -186,7 +186,7 @@ final class PublishSession<Q, R> extends GatewaySession<Q, R> {
             throws InterruptedException {
         String fault = RecordChecks.fault(record);
         if (fault != null) {
-            answer.accept(failure(ErrorCode.INVALID_REQUEST, fault));
+            answer.accept(failure(new Failure(ErrorCode.INVALID_REQUEST, fault)));
             return;
         }
         if (writer == null) {
@@ -203,14 +203,14 @@ final class PublishSession<Q, R> extends GatewaySession<Q, R> {
             }
 
             @Override
-            public void failed(ErrorCode code, String message) {
-                answer.accept(failure(code, message));
+            public void failed(Failure failure) {
+                answer.accept(failure(failure));
             }
         });
     }
 
-    private static PublishResponse.Builder failure(ErrorCode code, String message) {
-        return PublishResponse.newBuilder().setFailure(ErrorCodes.failure(code, message));
+    private static PublishResponse.Builder failure(Failure failure) {
+        return PublishResponse.newBuilder().setFailure(ErrorCodes.failure(failure));
     }
 
     private Consumer<PublishResponse.Builder> answerTo(

@@ -6,7 +6,7 @@ import io.lograft.broker.budget.Pool;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.client.LograftException;
 import io.lograft.client.ProducerRecord;
-import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import java.util.function.Supplier;
 
 /** Bounds what named publishers keep for each partition of their topics. Safe for use by several threads. */
@@ -26,7 +26,7 @@ final class PublisherBudget {
     RecordWriter admit(Tenant tenant, Supplier<RecordWriter> writers) {
         try (Pool.Lease probe = partitions.lease(tenant)) {
             if (!probe.hasRoom(1)) {
-                throw new LograftException(ErrorCode.BUSY, refuse(tenant));
+                throw new LograftException(refuse(tenant));
             }
         }
         RecordWriter writer = writers.get();
@@ -42,9 +42,10 @@ final class PublisherBudget {
                     counted += more;
                     lease.take(more);
                     if (partitions.held() > partitions.size()) {
-                        // If the message ended with the limit, the packages would take the whole stream for unwritten.
-                        throw new LograftException(
-                                ErrorCode.BUSY, refuse(tenant) + "; records without an answer may have been written");
+                        // Without the suffix and the detail, clients would take the whole stream for unwritten.
+                        throw new LograftException(refuse(tenant)
+                                .withSuffix("; records without an answer may have been written")
+                                .withDetail(Failure.MAY_BE_WRITTEN, true));
                     }
                 }
             }
@@ -58,7 +59,7 @@ final class PublisherBudget {
         };
     }
 
-    private String refuse(Tenant tenant) {
+    private Failure refuse(Tenant tenant) {
         return refusals.refuse(
                 Limit.PUBLISH_STREAMS,
                 tenant + " has its share of the " + partitions.held()

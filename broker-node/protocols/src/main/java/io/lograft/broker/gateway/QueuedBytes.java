@@ -5,7 +5,6 @@ import io.lograft.broker.budget.Budgets;
 import io.lograft.broker.budget.Limit;
 import io.lograft.broker.budget.Pool;
 import io.lograft.broker.budget.Tenant;
-import io.lograft.model.ErrorCode;
 import io.lograft.wire.GrpcErrors;
 
 /** The memory of one call's requests that wait to be carried out. Safe for use by several threads. */
@@ -61,10 +60,8 @@ final class QueuedBytes implements AutoCloseable {
 
     /** Counts a refusal, and returns the end of its call. */
     StatusRuntimeException refusal() {
-        return GrpcErrors.exception(
-                ErrorCode.BUSY,
-                budgets.refusals()
-                        .refuse(Limit.QUEUED_REQUESTS, "too many requests of " + tenant + " wait at this broker"));
+        return GrpcErrors.exception(budgets.refusals()
+                .refuse(Limit.QUEUED_REQUESTS, "too many requests of " + tenant + " wait at this broker"));
     }
 
     @Override

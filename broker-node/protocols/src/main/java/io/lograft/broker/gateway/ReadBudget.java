@@ -5,6 +5,7 @@ import io.lograft.broker.budget.Limit;
 import io.lograft.broker.budget.Pool;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.client.ReadMemory;
+import io.lograft.model.Failure;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -30,7 +31,7 @@ public final class ReadBudget {
     public final class Reading implements ReadMemory, AutoCloseable {
         private final Tenant tenant;
         private final Pool.Lease lease;
-        private volatile String refusal;
+        private volatile Failure refusal;
         private volatile boolean isOutOfCredit;
         private volatile long creditBytesMax;
         // These three belong to the consumer's thread.
@@ -94,8 +95,8 @@ public final class ReadBudget {
             return Math.clamp((bytesMax() - LARGEST_BATCH_BYTES) / 8, 1 << 20, 16 << 20);
         }
 
-        /** The message of the last refusal, if there was one. */
-        Optional<String> refusal() {
+        /** Returns the last refusal, if there was one. */
+        Optional<Failure> refusal() {
             return Optional.ofNullable(refusal);
         }
 

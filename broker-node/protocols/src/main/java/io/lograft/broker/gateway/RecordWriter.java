@@ -1,7 +1,7 @@
 package io.lograft.broker.gateway;
 
 import io.lograft.client.ProducerRecord;
-import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 
 /** Takes the records of one stream, with acks=all. Used by one thread; the answers come on any. */
 interface RecordWriter extends AutoCloseable {
@@ -10,7 +10,7 @@ interface RecordWriter extends AutoCloseable {
     interface Answer {
         void written(RecordGateway.Written written);
 
-        void failed(ErrorCode code, String message);
+        void failed(Failure failure);
     }
 
     /**

@@ -13,6 +13,7 @@ import io.lograft.client.ProducerOptions;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.RecordMetadata;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FutureErrors;
 import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.LogRecord;
@@ -144,7 +145,7 @@ final class SdkGateway implements RecordGateway {
             RecordMetadata written = connection.value().producer().send(record).join();
             return new Written(written.partition(), written.offset(), written.timestampMs(), written.isDuplicate());
         } catch (CompletionException e) {
-            if (e.getCause() instanceof LograftException failure) {
+            if (FutureErrors.unwrap(e) instanceof LograftException failure) {
                 throw failure;
             }
             throw e;
@@ -198,7 +199,7 @@ final class SdkGateway implements RecordGateway {
                 throw failure.get();
             }
             if (records.isEmpty() && memory.refusal().isPresent()) {
-                throw new LograftException(ErrorCode.BUSY, memory.refusal().get());
+                throw new LograftException(memory.refusal().get());
             }
             return new Read(records, Math.max(end, consumer.lastKnownHighWatermark(partition)), logStart);
         }

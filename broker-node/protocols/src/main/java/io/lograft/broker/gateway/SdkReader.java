@@ -10,6 +10,7 @@ import io.lograft.client.OffsetAndMetadata;
 import io.lograft.client.OffsetReset;
 import io.lograft.client.RebalanceListener;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FutureErrors;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.Failure;
 import io.lograft.proto.v1.LogRecord;
@@ -28,7 +29,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -265,9 +265,9 @@ final class SdkReader implements RecordReader {
     }
 
     private static Failure toProto(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        Throwable cause = FutureErrors.unwrap(failure);
         if (cause instanceof LograftException known) {
-            return ErrorCodes.failure(known.code(), known.reason());
+            return ErrorCodes.failure(known.failure());
         }
         return ErrorCodes.failure(ErrorCode.INTERNAL, cause.toString());
     }

@@ -8,6 +8,7 @@ import io.lograft.client.ProducerRecord;
 import io.lograft.client.RecordMetadata;
 import io.lograft.client.SendCallback;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import java.time.Duration;
 import java.util.function.IntSupplier;
 
@@ -78,7 +79,7 @@ final class StreamWriter implements RecordWriter {
     public void write(ProducerRecord record, long sequence, Answer answer) throws InterruptedException {
         Missing last = missing;
         if (record.topic().equals(last.topic()) && System.nanoTime() - last.sinceNs() < MISSING_NS) {
-            answer.failed(ErrorCode.UNKNOWN_TOPIC, "no topic '" + last.topic() + "' a moment ago");
+            answer.failed(new Failure(ErrorCode.UNKNOWN_TOPIC, "no topic '" + last.topic() + "' a moment ago"));
             return;
         }
         cluster.awaitMetadata();
@@ -97,7 +98,7 @@ final class StreamWriter implements RecordWriter {
             answer.written(new RecordGateway.Written(
                     written.partition(), written.offset(), written.timestampMs(), written.isDuplicate()));
         } else {
-            answer.failed(failure.code(), failure.reason());
+            answer.failed(failure.failure());
         }
     }
 

@@ -48,10 +48,7 @@ final class Transactors {
             transactor.close();
             // The SDK's advice after the cause is about its producer, which the client does not have.
             throw e instanceof TransactionException failed
-                    ? new LograftException(
-                            failed.code(),
-                            failed.reason().substring(0, failed.reason().lastIndexOf(';')),
-                            failed)
+                    ? new LograftException(failed.failure().withoutAdvice(), failed)
                     : e;
         }
         keep(request.getTransactionalId(), transactor).ifPresent(Transactor::close);

@@ -74,7 +74,7 @@ final class WorkSession extends GatewaySession<WorkRequest, WorkResponse> {
         try {
             accept(request);
         } catch (LograftException malformed) {
-            end(GrpcErrors.exception(malformed.code(), malformed.reason()));
+            end(GrpcErrors.exception(malformed.failure()));
             return;
         }
         isReadingPaused = true;
@@ -135,7 +135,7 @@ final class WorkSession extends GatewaySession<WorkRequest, WorkResponse> {
         if (failure != null) {
             result.setFailure(
                     failure instanceof LograftException known
-                            ? ErrorCodes.failure(known.code(), known.reason())
+                            ? ErrorCodes.failure(known.failure())
                             : ErrorCodes.failure(ErrorCode.INTERNAL, failure.toString()));
         }
         news.addSettled(result);

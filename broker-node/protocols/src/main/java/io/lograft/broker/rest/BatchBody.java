@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.metadata.control.TopicRules;
 import io.lograft.proto.v1.Header;
 import io.lograft.proto.v1.NewRecord;
@@ -13,7 +14,7 @@ import java.util.Base64;
 
 /**
  * Reads <code>{"records": […]}</code>, the body of version 2 of Confluent's proxy, with headers and times as an addition.
- * Mistakes are thrown as {@link RestRefusal}. Pure.
+ * Mistakes are thrown as {@link RefusedException}. Pure.
  */
 final class BatchBody {
     private final ByteString body;
@@ -138,12 +139,12 @@ final class BatchBody {
         }
     }
 
-    private RestRefusal unknown(String known) {
+    private RefusedException unknown(String known) {
         return mistake("is an unknown field; known are " + known);
     }
 
     /** Names the place by a JSON pointer, such as /records/3/value. */
-    private RestRefusal mistake(String what) {
+    private RefusedException mistake(String what) {
         return RestRefusal.invalid(
                 TopicRules.abbreviate(json.getParsingContext().pathAsPointer().toString()) + " " + what);
     }

@@ -33,7 +33,7 @@ enum EmbeddedFormat {
     /** Confluent's proxy reads plain {@code application/json} as Base64, and people mean JSON by it. So it is refused. */
     static EmbeddedFormat ofContent(String contentType) {
         return namedIn(contentType)
-                .orElseThrow(() -> new RestRefusal(
+                .orElseThrow(() -> RestRefusal.withStatus(
                         415,
                         ErrorCode.INVALID_REQUEST,
                         "Content-Type must be " + JSON.mediaType + " or " + BINARY.mediaType

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.http.WebResponse;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -53,7 +54,7 @@ final class JsonBodies {
         return body.startsWith(BYTE_ORDER_MARK) ? body.substring(BYTE_ORDER_MARK.size()) : body;
     }
 
-    /** Reads a body that is one JSON object. Throws {@link RestRefusal} with the place of a mistake. */
+    /** Reads a body that is one JSON object. Throws {@link RefusedException} with the place of a mistake. */
     static void readObject(ByteString body, Reading reading) {
         try (JsonParser json = FACTORY.createParser(body.newInput())) {
             if (json.nextToken() != JsonToken.START_OBJECT) {

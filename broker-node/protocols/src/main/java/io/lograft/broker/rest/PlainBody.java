@@ -1,6 +1,7 @@
 package io.lograft.broker.rest;
 
 import com.google.protobuf.ByteString;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.Header;
 import io.lograft.proto.v1.NewRecord;
@@ -33,7 +34,7 @@ final class PlainBody {
             start = end + 1;
             sharedBytes += shared.getSerializedSize();
             if (sharedBytes > RestApi.BODY_BYTES_MAX) {
-                throw RestRefusal.of(
+                throw new RefusedException(
                         ErrorCode.RECORD_TOO_LARGE,
                         "the keys and headers of all lines may have " + RestApi.BODY_BYTES_MAX + " bytes together");
             }

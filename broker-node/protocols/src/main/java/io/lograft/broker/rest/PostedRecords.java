@@ -1,5 +1,6 @@
 package io.lograft.broker.rest;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.PublishOneRequest;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ final class PostedRecords {
     private final List<PublishOneRequest> records = new ArrayList<>();
     private int itemCount;
 
-    /** {@code memory} takes so many more bytes, or throws {@link RestRefusal}. */
+    /** {@code memory} takes so many more bytes, or throws {@link RefusedException}. */
     PostedRecords(String topic, IntConsumer memory) {
         this.topic = topic;
         this.memory = memory;
@@ -30,7 +31,7 @@ final class PostedRecords {
         int items = 1 + record.getRecordBuilder().getHeadersCount();
         itemCount += items;
         if (itemCount > ITEMS_MAX) {
-            throw new RestRefusal(
+            throw RestRefusal.withStatus(
                     413,
                     ErrorCode.INVALID_REQUEST,
                     "a request may have " + ITEMS_MAX + " records and headers together");

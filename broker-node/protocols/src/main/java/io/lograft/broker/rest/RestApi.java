@@ -92,10 +92,8 @@ public final class RestApi implements Routes.Handler {
         try {
             checkSender(request);
             return signedIn(route, variables, request, onFailure);
-        } catch (RestRefusal refusal) {
-            return refused(refusal, onFailure);
         } catch (RefusedException refused) {
-            return refused(RestRefusal.of(refused.refusal().code(), refused.getMessage()), onFailure);
+            return refused(new RestRefusal(refused.refusal()), onFailure);
         } catch (QuotaUsedUpException usedUp) {
             return refused(new RestRefusal(429, ErrorCode.BUSY, usedUp.getMessage()), onFailure)
                     .with("Retry-After", Long.toString(Math.ceilDiv(usedUp.delayMs(), 1_000)));
@@ -116,10 +114,10 @@ public final class RestApi implements Routes.Handler {
     private void checkSender(WebRequest request) {
         if (request.header("Origin").isPresent()
                 || !request.header("Sec-Fetch-Site").orElse("none").equals("none")) {
-            throw new RestRefusal(403, ErrorCode.INVALID_REQUEST, "requests from web pages are refused");
+            throw RestRefusal.withStatus(403, ErrorCode.INVALID_REQUEST, "requests from web pages are refused");
         }
         if (request.isRead() && !senders.isUnderSafeName().test(request)) {
-            throw new RestRefusal(
+            throw RestRefusal.withStatus(
                     403,
                     ErrorCode.INVALID_REQUEST,
                     "a web page could read under this host name; use TLS, or add the name to console.allowed.hosts");
@@ -179,7 +177,8 @@ public final class RestApi implements Routes.Handler {
     private static WebResponse answer(ApiRoute route, RoutedRequest call, Consumer<RestRefusal> onFailure) {
         WebRequest request = call.request();
         if (!request.header("Content-Encoding").orElse("identity").equalsIgnoreCase("identity")) {
-            throw new RestRefusal(415, ErrorCode.UNSUPPORTED_COMPRESSION, "a body must not have a Content-Encoding");
+            throw RestRefusal.withStatus(
+                    415, ErrorCode.UNSUPPORTED_COMPRESSION, "a body must not have a Content-Encoding");
         }
         return switch (route) {
             case DESCRIBE_API -> WebResponse.of(200, "application/json", openApi());
@@ -214,8 +213,8 @@ public final class RestApi implements Routes.Handler {
         return writes.response(results, failure);
     }
 
-    private RestRefusal busy(Limit limit, String why) {
-        return RestRefusal.of(ErrorCode.BUSY, budgets.refusals().refuse(limit, why));
+    private RefusedException busy(Limit limit, String why) {
+        return new RefusedException(budgets.refusals().refuse(limit, why));
     }
 
     static String openApi() {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.metadata.control.TopicRules;
 import java.io.IOException;
 import java.net.URLDecoder;
@@ -18,7 +19,7 @@ import java.util.TreeSet;
 
 /**
  * The parameters of one request. An unknown one is refused, because a misspelt {@code key} or {@code sequence} would
- * otherwise change what is written. Mistakes are thrown as {@link RestRefusal}. For one thread.
+ * otherwise change what is written. Mistakes are thrown as {@link RefusedException}. For one thread.
  */
 final class RestParameters {
     private static final int VALUES_MAX = 1_000;
@@ -119,12 +120,12 @@ final class RestParameters {
         throw notInRange(name, text, min, max);
     }
 
-    private static RestRefusal notInRange(String name, String text, long min, long max) {
+    private static RefusedException notInRange(String name, String text, long min, long max) {
         return RestRefusal.invalid(name + " is '" + TopicRules.abbreviate(text) + "', allowed is a whole number from "
                 + min + (max == Long.MAX_VALUE ? " on" : " to " + max));
     }
 
-    static RestRefusal missing(String name) {
+    static RefusedException missing(String name) {
         return RestRefusal.invalid("the parameter " + name + " is missing");
     }
 }

@@ -2,8 +2,6 @@ package io.lograft.broker.rest;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.lograft.broker.http.WebResponse;
-import io.lograft.client.core.produce.NamedStops;
-import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.proto.v1.PublishBatchRequest;
 import io.lograft.proto.v1.PublishOneRequest;
@@ -74,13 +72,7 @@ record RestWrites(String producer, long firstSequence) {
     }
 
     private static RestRefusal refusal(PublishResponse failed) {
-        ErrorCode code = ErrorCodes.fromProto(failed.getFailure().getCode());
-        // Each request has a stream of its own, and another producer's name would write duplicates.
-        return RestRefusal.of(
-                code,
-                failed.getFailure()
-                        .getMessage()
-                        .replace(NamedStops.ADVICE, "repeat the same request once the cause is gone"));
+        return new RestRefusal(ErrorCodes.read(failed.getFailure()));
     }
 
     /** Has status 200 only if every record is committed. Otherwise it lists those that are, if there are any. */

@@ -3,6 +3,7 @@ package io.lograft.broker.rest;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.grpc.MethodDescriptor;
 import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.api.access.LocalCalls;
 import io.lograft.broker.http.WebRequest;
 import io.lograft.model.ErrorCode;
@@ -15,7 +16,7 @@ import java.util.function.IntConsumer;
  * A request whose sender and route are known.
  *
  * @param variables the parts of the path that the route leaves open, in their order
- * @param memory counts bytes of the heap until the response is made, or throws {@link RestRefusal}
+ * @param memory counts bytes of the heap until the response is made, or throws {@link RefusedException}
  */
 record RoutedRequest(
         WebRequest request,
@@ -40,7 +41,7 @@ record RoutedRequest(
     /** Writes a record in the accepted format. Compression lets other clients write far larger ones than a response may have. */
     void render(JsonGenerator json, LogRecord record) throws IOException {
         if (record.getSerializedSize() > RestApi.RENDERED_BYTES_MAX) {
-            throw RestRefusal.of(
+            throw new RefusedException(
                     ErrorCode.RECORD_TOO_LARGE,
                     "the record at offset " + record.getOffset() + " of " + record.getTopic() + "-"
                             + record.getPartition() + " has " + record.getSerializedSize()

@@ -8,6 +8,7 @@ import io.lograft.broker.budget.Budgets;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.proto.v1.NewRecord;
 import io.lograft.proto.v1.PublishRequest;
 import io.lograft.proto.v1.PublishResponse;
@@ -81,7 +82,7 @@ final class PublishSessionTest {
         session.onNext(request(1).clearTopic().build());
         session.onNext(request(2).build());
         session.onNext(request(3).build());
-        writer.next().answer().failed(ErrorCode.UNKNOWN_TOPIC, "no topic 't'");
+        writer.next().answer().failed(new Failure(ErrorCode.UNKNOWN_TOPIC, "no topic 't'"));
         writer.next().answer().written(new RecordGateway.Written(0, 5, 0, false));
 
         assertFailure(response(), ErrorCode.INVALID_REQUEST, "topic is missing");
@@ -168,7 +169,7 @@ final class PublishSessionTest {
         assertThat(breach("n".repeat(250), 1).message()).contains("250 characters");
     }
 
-    private static PublishOrder.Breach breach(String producerName, long sequence) {
+    private static Failure breach(String producerName, long sequence) {
         return new PublishOrder()
                 .next(PublishForm.SINGLE
                         .batch()

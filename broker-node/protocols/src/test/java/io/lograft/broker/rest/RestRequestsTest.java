@@ -142,7 +142,10 @@ final class RestRequestsTest {
 
         assertThat(response.status()).isEqualTo(status);
         assertThat(response.body().contains(quoted("'offset':0"))).isEqualTo(first.equals("fine"));
-        assertThat(response.body()).contains("planted: repeat the same request");
+        assertThat(response.body())
+                .contains(
+                        "planted; all records of t-0 from sequence 1 on have failed: repeat the same request",
+                        quoted("'reason':'planted','remedy':'RESEND_RECORDS'"));
     }
 
     @ParameterizedTest

@@ -6,6 +6,7 @@ import io.grpc.stub.StreamObserver;
 import io.lograft.broker.transport.Responder;
 import io.lograft.client.core.produce.NamedStops;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.proto.v1.FetchOneRequest;
 import io.lograft.proto.v1.FetchOneResponse;
 import io.lograft.proto.v1.LogRecord;
@@ -53,7 +54,8 @@ final class ScriptedLog extends LogServiceGrpc.LogServiceImplBase {
         String key = request.getRecord().getKey().toStringUtf8().replace("\"", "");
         if (key.matches("[A-Z]+_[A-Z_]+")) {
             response.addResultsBuilder()
-                    .setFailure(ErrorCodes.failure(ErrorCode.valueOf(key), "planted: " + NamedStops.ADVICE));
+                    .setFailure(ErrorCodes.failure(
+                            NamedStops.explain(new Failure(ErrorCode.valueOf(key), "planted"), "t-0", 1)));
             return;
         }
         response.addResultsBuilder().setOffset(records.size()).setDuplicate(key.equals("again"));

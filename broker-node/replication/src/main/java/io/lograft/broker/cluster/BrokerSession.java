@@ -371,7 +371,7 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
             @Override
             public void ended(SessionStream from, RemoteError reason) {
                 if (from == stream) {
-                    driver.on(new SessionEvent.StreamFailed(reason.code(), reason.message()));
+                    driver.on(new SessionEvent.StreamFailed(reason.failure()));
                 }
             }
         });

@@ -1,9 +1,9 @@
 package io.lograft.broker.host;
 
+import io.lograft.model.FutureErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -41,7 +41,7 @@ interface FileWork<T> {
     static <T> void then(
             CompletableFuture<T> outcome, Executor thread, Consumer<T> done, Consumer<IOException> failed) {
         outcome.whenComplete((result, failure) -> thread.execute(() -> {
-            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            Throwable cause = FutureErrors.unwrap(failure);
             switch (cause) {
                 case null -> done.accept(result);
                 case IOException ofFiles -> failed.accept(ofFiles);

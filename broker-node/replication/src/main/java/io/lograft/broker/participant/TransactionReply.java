@@ -1,6 +1,8 @@
 package io.lograft.broker.participant;
 
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FailedResult;
+import io.lograft.model.Failure;
 
 /** What a transaction coordinator answers. */
 public sealed interface TransactionReply {
@@ -33,5 +35,9 @@ public sealed interface TransactionReply {
     record Overtaken() implements TransactionReply {}
 
     /** After a code that is {@linkplain ErrorCode#isRetriable retriable}, the request may still have taken effect. */
-    record Refused(ErrorCode code, String message) implements TransactionReply {}
+    record Refused(Failure failure) implements TransactionReply, FailedResult {
+        public Refused(ErrorCode code, String message) {
+            this(new Failure(code, message));
+        }
+    }
 }

@@ -2,6 +2,7 @@ package io.lograft.broker.replica;
 
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.Isolation;
 import java.util.Optional;
 
@@ -40,5 +41,12 @@ public sealed interface FetchVerdict {
             long logStartOffset,
             long logEndOffset,
             long divergedAt)
-            implements FetchVerdict {}
+            implements FetchVerdict {
+        public Failure failure() {
+            Failure failure = new Failure(code, String.valueOf(message));
+            return code == ErrorCode.LOG_TRUNCATED && divergedAt >= 0
+                    ? failure.withDetail(Failure.DIVERGING_OFFSET, divergedAt)
+                    : failure;
+        }
+    }
 }

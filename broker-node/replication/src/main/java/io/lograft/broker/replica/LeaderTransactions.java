@@ -8,6 +8,7 @@ import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.participant.TransactionalWrite;
 import io.lograft.broker.replica.ReplicaEvent.Produced;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.TransactionMarker.Outcome;
 import java.util.HashMap;
@@ -191,13 +192,14 @@ final class LeaderTransactions {
             admissions.put(producer.producerId(), new Admission(transactionalId, producer.epoch(), number));
             return true;
         }
-        if (reply instanceof TransactionReply.Refused(ErrorCode code, String message) && !code.isRetriable()) {
+        if (reply instanceof TransactionReply.Refused(Failure failure)
+                && !failure.code().isRetriable()) {
             refuseParked(
                     producer.producerId(),
                     batch -> batch.header().producerEpoch() == producer.epoch()
                             && batch.transaction().equals(question.records()),
-                    code,
-                    message,
+                    failure.code(),
+                    failure.message(),
                     effects);
             return true;
         }

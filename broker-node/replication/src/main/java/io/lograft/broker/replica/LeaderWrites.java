@@ -74,8 +74,7 @@ final class LeaderWrites {
         switch (checkSequence(event)) {
             case SequenceCheck.New fresh -> append(event, nowMs, effects);
             case SequenceCheck.Duplicate duplicate -> answerDuplicate(event, duplicate, effects);
-            case SequenceCheck.Refused refused ->
-                refuse(event.requestId(), refused.error(), refused.message(), effects);
+            case SequenceCheck.Refused refused -> refuse(event.requestId(), refused.code(), refused.message(), effects);
         }
     }
 

@@ -2,6 +2,8 @@ package io.lograft.broker.replica;
 
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FailedResult;
+import io.lograft.model.Failure;
 import io.lograft.record.RecordFault;
 import java.util.List;
 import java.util.Optional;
@@ -31,22 +33,25 @@ public sealed interface ProduceOutcome {
     /**
      * The batch is not acknowledged.
      *
-     * @param message one sentence for a person, with the values that matter
      * @param leader the leader, as far as this replica knows; empty while there is none
      * @param leaderEpoch epoch of that leader
      * @param records those that are at fault; empty if the refusal is about the whole batch
      */
-    record Refused(
-            ErrorCode code, String message, Optional<BrokerId> leader, int leaderEpoch, List<RecordFault> records)
-            implements ProduceOutcome {
+    record Refused(Failure failure, Optional<BrokerId> leader, int leaderEpoch, List<RecordFault> records)
+            implements ProduceOutcome, FailedResult {
         /** A refusal that blames no record. */
         public Refused(ErrorCode code, String message, Optional<BrokerId> leader, int leaderEpoch) {
-            this(code, message, leader, leaderEpoch, List.of());
+            this(new Failure(code, message), leader, leaderEpoch, List.of());
         }
 
         /** A refusal that names no leader. */
         public Refused(ErrorCode code, String message) {
-            this(code, message, Optional.empty(), -1);
+            this(new Failure(code, message));
+        }
+
+        /** A refusal that names no leader. */
+        public Refused(Failure failure) {
+            this(failure, Optional.empty(), -1, List.of());
         }
     }
 }

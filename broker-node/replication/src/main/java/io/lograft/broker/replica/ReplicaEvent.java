@@ -5,6 +5,8 @@ import io.lograft.broker.participant.TransactionalWrite;
 import io.lograft.model.BrokerId;
 import io.lograft.model.EpochStart;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FailedResult;
+import io.lograft.model.Failure;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.SentSequences;
 import java.util.List;
@@ -48,7 +50,11 @@ public sealed interface ReplicaEvent {
      * The last effect {@link ReplicaEffect.Append} or {@link ReplicaEffect.AppendReplicated} could not be executed and
      * left the log as it was; the effects after it in its list were dropped. To be delivered before any other event.
      */
-    record AppendFailed(ErrorCode code, String message) implements ReplicaEvent {}
+    record AppendFailed(Failure failure) implements ReplicaEvent, FailedResult {
+        public AppendFailed(ErrorCode code, String message) {
+            this(new Failure(code, message));
+        }
+    }
 
     /** The log of an idle replica was emptied, to go on from what remote storage has. */
     record LogReplaced() implements ReplicaEvent {}

@@ -19,6 +19,7 @@ import io.lograft.broker.validation.SchemaFaults;
 import io.lograft.broker.validation.SchemaRules;
 import io.lograft.broker.validation.TransactionCheck;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.record.BatchFault;
 import io.lograft.record.BatchHeader;
@@ -301,7 +302,8 @@ public final class ProduceIntake {
                 : fault;
         partition.countRefusal(told.code());
         String message = partition.name() + ": " + told.message();
-        reply.complete(new ProduceOutcome.Refused(told.code(), message, Optional.empty(), -1, records), -1);
+        reply.complete(
+                new ProduceOutcome.Refused(new Failure(told.code(), message), Optional.empty(), -1, records), -1);
     }
 
     private String clock() {

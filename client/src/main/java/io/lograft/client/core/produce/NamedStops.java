@@ -16,8 +16,11 @@ import java.util.Map;
  * thread that sends.
  */
 public final class NamedStops {
-    /** Ends the message of a stop. HTTP and the released packages for Python and Node.js look for these very words. */
+    /** Ends the message of a stop. The packages for Python and Node.js up to 0.5.0 look for these very words. */
     public static final String ADVICE = "send them again with another producer or stream";
+
+    private static final String SCOPE = "scope";
+    private static final String SEQUENCE = "sequence";
 
     private final Map<String, Failure> topics = new HashMap<>();
     private final Map<TopicPartition, Failure> partitions = new HashMap<>();
@@ -37,10 +40,17 @@ public final class NamedStops {
 
     /** The failure of a record, and of all behind it in a topic or partition, with what to do about it. */
     public static Failure explain(Failure cause, Object place, long sequence) {
-        return new Failure(
-                cause.code(),
-                cause.message() + "; all records of " + place + " from sequence " + sequence + " on have failed: "
-                        + ADVICE);
+        Failure stop = cause.withRemedy(Failure.Remedy.RESEND_RECORDS)
+                .withDetail(SCOPE, place)
+                .withDetail(SEQUENCE, sequence);
+        return advise(stop, ADVICE);
+    }
+
+    /** Returns a failure of {@link #explain} whose message ends with this advice. */
+    public static Failure advise(Failure stop, String advice) {
+        return stop.withoutAdvice()
+                .withAdvice("all records of " + stop.details().get(SCOPE) + " from sequence "
+                        + stop.details().get(SEQUENCE) + " on have failed: " + advice);
     }
 
     /** Why nothing is written to the topic; null if that is not so. */

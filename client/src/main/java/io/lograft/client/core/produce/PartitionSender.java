@@ -369,7 +369,7 @@ public final class PartitionSender {
                 boolean isInDoubt = head != null && (head.isOutstanding || head.isUncertain);
                 stop(
                         isInDoubt && failure.code() == ErrorCode.BUSY
-                                ? new Failure(ErrorCode.REQUEST_TIMED_OUT, failure.message())
+                                ? failure.withCode(ErrorCode.REQUEST_TIMED_OUT)
                                 : failure,
                         effects);
             }
@@ -386,11 +386,12 @@ public final class PartitionSender {
     }
 
     private Failure expired(Failure last) {
-        String why = last == null ? (leader == NO_LEADER ? "it has no leader" : "no answer came") : last.toString();
-        ErrorCode code = last == null ? ErrorCode.REQUEST_TIMED_OUT : last.code();
+        String prefix = "partition " + partition + " acknowledged nothing for " + config.deliveryTimeoutMs() + " ms: ";
+        if (last != null) {
+            return last.withPrefix(prefix + last.code() + ": ");
+        }
         return new Failure(
-                code,
-                "partition " + partition + " acknowledged nothing for " + config.deliveryTimeoutMs() + " ms: " + why);
+                ErrorCode.REQUEST_TIMED_OUT, prefix + (leader == NO_LEADER ? "it has no leader" : "no answer came"));
     }
 
     private void pump(long nowMs, boolean areOthersLeaving, List<SenderEffect> effects) {

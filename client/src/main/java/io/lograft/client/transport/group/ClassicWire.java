@@ -8,7 +8,6 @@ import io.lograft.client.core.group.ClassicCall;
 import io.lograft.client.core.group.MemberEffect;
 import io.lograft.client.core.group.MemberEvent;
 import io.lograft.client.core.group.MemberSettings;
-import io.lograft.client.transport.WireFailures;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.TopicPartition;
@@ -24,6 +23,7 @@ import io.lograft.proto.v1.LeaveGroupRequest;
 import io.lograft.proto.v1.MemberAssignment;
 import io.lograft.proto.v1.SyncGroupRequest;
 import io.lograft.proto.v1.SyncGroupResponse;
+import io.lograft.wire.ErrorCodes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -151,7 +151,7 @@ final class ClassicWire {
     private static MemberEvent described(long number, DescribeGroupsResponse answer) {
         GroupDescription group = answer.getGroups(0);
         if (group.hasFailure()) {
-            return new MemberEvent.Refused(number, WireFailures.read(group.getFailure()));
+            return new MemberEvent.Refused(number, ErrorCodes.read(group.getFailure()));
         }
         List<TopicPartition> partitions = new ArrayList<>();
         group.getMembersList()

@@ -6,7 +6,6 @@ import io.lograft.client.core.group.MemberEffect;
 import io.lograft.client.core.group.MemberEvent;
 import io.lograft.client.core.group.MemberPort;
 import io.lograft.client.core.group.MemberSettings;
-import io.lograft.client.transport.WireFailures;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -17,6 +16,7 @@ import io.lograft.proto.v1.ConsumerHeartbeatRequest;
 import io.lograft.proto.v1.ConsumerHeartbeatResponse;
 import io.lograft.proto.v1.FetchOffsetsResponse;
 import io.lograft.proto.v1.TopicPartitions;
+import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.WireBytes;
 import io.lograft.wire.WirePartitions;
 import java.util.HashMap;
@@ -74,7 +74,7 @@ final class GroupWire {
         Map<PartitionId, Failure> refusals = new HashMap<>();
         for (CommittedOffset result : answer.getResultsList()) {
             if (result.hasFailure()) {
-                refusals.put(id(result), WireFailures.read(result.getFailure()));
+                refusals.put(id(result), ErrorCodes.read(result.getFailure()));
             }
         }
         return refusals;

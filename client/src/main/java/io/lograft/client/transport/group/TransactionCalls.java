@@ -5,7 +5,6 @@ import io.lograft.client.core.group.MemberPort;
 import io.lograft.client.core.produce.ProducerIdentity;
 import io.lograft.client.transport.Calls;
 import io.lograft.client.transport.Session;
-import io.lograft.client.transport.WireFailures;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.CommitInTransactionRequest;
@@ -16,6 +15,7 @@ import io.lograft.proto.v1.InitTransactionsRequest;
 import io.lograft.proto.v1.InitTransactionsResponse;
 import io.lograft.proto.v1.TransactionHandle;
 import io.lograft.proto.v1.TransactionServiceGrpc;
+import io.lograft.wire.ErrorCodes;
 import java.util.Map;
 import java.util.function.Function;
 
@@ -94,7 +94,7 @@ public final class TransactionCalls {
                 ? outcome.failure()
                 : outcome.answer().getResultsList().stream()
                         .filter(result -> result.hasFailure())
-                        .map(result -> WireFailures.read(result.getFailure()))
+                        .map(result -> ErrorCodes.read(result.getFailure()))
                         .findFirst()
                         .orElse(null);
     }

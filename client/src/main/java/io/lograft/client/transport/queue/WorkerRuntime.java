@@ -7,7 +7,6 @@ import io.lograft.client.core.queue.WorkerVerdict;
 import io.lograft.client.core.queue.WorkerWarnings;
 import io.lograft.client.transport.ClientLoop;
 import io.lograft.client.transport.Session;
-import io.lograft.client.transport.WireFailures;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
@@ -16,6 +15,7 @@ import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.LeaseRecordsResponse;
 import io.lograft.proto.v1.LeasedRecords;
 import io.lograft.proto.v1.PartitionSettled;
+import io.lograft.wire.ErrorCodes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -278,7 +278,7 @@ public final class WorkerRuntime {
             PartitionId id = QueueWire.partition(part.getPartition());
             TopicPartition partition = new TopicPartition(topicNames.get(id.topic()), id.partition());
             Failure problem = part.hasFailure()
-                    ? WireFailures.read(part.getFailure())
+                    ? ErrorCodes.read(part.getFailure())
                     : new LeasedBatches(part, partition, settings.memory()).decode(records, unusable);
             if (problem != null) {
                 hasFailed = true;
@@ -295,7 +295,7 @@ public final class WorkerRuntime {
                         leader, QueueWire.partition(lost.getPartition()), QueueWire.runs(lost.getOffsetsList()), nowMs);
             }
             for (PartitionSettled settled : response.getSettledList()) {
-                Failure why = settled.hasFailure() ? WireFailures.read(settled.getFailure()) : null;
+                Failure why = settled.hasFailure() ? ErrorCodes.read(settled.getFailure()) : null;
                 core.settled(settled.getNumber(), why, QueueWire.runs(settled.getLostList()), nowMs);
             }
             if (response.hasTaken()) {

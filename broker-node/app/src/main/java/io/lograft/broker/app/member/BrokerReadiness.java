@@ -1,12 +1,15 @@
 package io.lograft.broker.app.member;
 
 import io.lograft.broker.http.HttpEndpoints;
+import io.lograft.broker.http.StartupWait;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.Fitness;
 import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.model.BrokerId;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -22,6 +25,7 @@ public final class BrokerReadiness {
     private volatile String fault = "";
     private volatile Supplier<String> note = () -> "";
     private volatile Supplier<String> quorumMissing = () -> "";
+    private volatile Supplier<Set<StartupWait>> quorumWaits = Set::of;
     private volatile Supplier<String> voterObstacle = () -> "";
     private volatile Supplier<String> lagging = () -> "";
     private volatile Supplier<String> danger = () -> "";
@@ -50,6 +54,11 @@ public final class BrokerReadiness {
     public void alsoAwaits(Supplier<String> missing, Supplier<String> obstacle) {
         quorumMissing = missing;
         voterObstacle = obstacle;
+    }
+
+    /** Sets the source of what the broker's voter waits for before it starts. */
+    public void quorumWaitsFrom(Supplier<Set<StartupWait>> source) {
+        quorumWaits = source;
     }
 
     /** Sets the source of the replicas that {@link #inSyncReadiness} waits for; it gives an empty text for none. */
@@ -132,6 +141,11 @@ public final class BrokerReadiness {
         } else if (!isFinal) {
             String missing = quorumMissing.get();
             now = (isRecovering ? RECOVERING : now) + (missing.isEmpty() ? "" : ": " + missing);
+            Set<StartupWait> waits = new HashSet<>(quorumWaits.get());
+            if (isRecovering) {
+                waits.add(StartupWait.LOG_RECOVERY);
+            }
+            return new HttpEndpoints.State(false, now, waits);
         }
         return new HttpEndpoints.State(now.isEmpty(), now.isEmpty() ? "broker " + broker + " is ready" + noted() : now);
     }

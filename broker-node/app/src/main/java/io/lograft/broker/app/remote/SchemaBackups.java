@@ -1,9 +1,9 @@
 package io.lograft.broker.app.remote;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.remote.backup.BackupContext;
 import io.lograft.broker.remote.backup.SchemaSeries;
 import io.lograft.broker.remote.format.SchemasBackup;
-import io.lograft.broker.remote.restore.RestoreException;
 import io.lograft.broker.schema.registry.RegistryDecision;
 import io.lograft.broker.schema.registry.RegistryException;
 import io.lograft.broker.schema.registry.RegistryImage;
@@ -46,7 +46,7 @@ public final class SchemaBackups {
                 change.accept(SchemaIdJump.after(RegistryCodec.imageOf(saved.content()), jumpCount)::decide);
             }
         } catch (RegistryException | IOException refused) {
-            throw new RestoreException(
+            throw new RefusedException(
                     ErrorCode.RESTORE_FAILED, "the schemas are not restored: " + refused.getMessage());
         }
     }

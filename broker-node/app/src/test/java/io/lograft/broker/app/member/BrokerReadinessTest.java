@@ -2,7 +2,10 @@ package io.lograft.broker.app.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.http.StartupWait;
 import io.lograft.model.BrokerId;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class BrokerReadinessTest {
@@ -87,5 +90,13 @@ class BrokerReadinessTest {
 
         readiness.follow(CutOffVerdictTest.cutOff());
         assertThat(readiness.inSyncReadiness().text()).isEqualTo("cut off from its cluster");
+    }
+
+    @Test
+    void listsWhatItsStartWaitsFor() {
+        readiness.quorumWaitsFrom(() -> Set.of(StartupWait.ALL_VOTERS));
+        readiness.recovering(new CompletableFuture<>());
+
+        assertThat(readiness.readiness().waits()).containsOnly(StartupWait.LOG_RECOVERY, StartupWait.ALL_VOTERS);
     }
 }

@@ -77,7 +77,7 @@ public final class GroupCore implements ShardCore<GroupRequest, GroupReply> {
         if (fitsBudget(request)) {
             decide(turn, (now, effects) -> shard.handle(requestId, request, now, effects));
         } else {
-            turn.reply(requestId, new GroupReply.Refused(ErrorCode.BUSY, budget.refuse(request.groupId())));
+            turn.reply(requestId, new GroupReply.Refused(budget.refuse(request.groupId())));
         }
     }
 

@@ -3,6 +3,8 @@ package io.lograft.broker.queue.redrive;
 import io.lograft.broker.queue.Letter;
 import io.lograft.broker.queue.LetterPlace;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FailedResult;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import java.util.List;
 import java.util.Map;
@@ -47,5 +49,9 @@ public sealed interface RedriveEvent {
 
     record Stored() implements RedriveEvent {}
 
-    record Failed(ErrorCode code, String message) implements RedriveEvent {}
+    record Failed(Failure failure) implements RedriveEvent, FailedResult {
+        public Failed(ErrorCode code, String message) {
+            this(new Failure(code, message));
+        }
+    }
 }

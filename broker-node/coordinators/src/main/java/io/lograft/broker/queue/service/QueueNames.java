@@ -27,8 +27,6 @@ public record QueueNames(
     }
 
     private static Optional<Failure> absence(GroupReply reply) {
-        return reply instanceof GroupReply.Refused refused
-                ? Optional.of(new Failure(refused.code(), refused.message()))
-                : Optional.empty();
+        return reply instanceof GroupReply.Refused refused ? Optional.of(refused.failure()) : Optional.empty();
     }
 }

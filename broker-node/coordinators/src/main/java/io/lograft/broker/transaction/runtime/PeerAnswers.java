@@ -106,7 +106,7 @@ final class PeerAnswers {
                         outputs);
                 yield groups.handle(end, new CompletableFuture<>())
                         .thenApply(reply -> reply instanceof GroupReply.Refused refused
-                                ? new TransactionReply.Refused(refused.code(), refused.message())
+                                ? new TransactionReply.Refused(refused.failure())
                                 : new TransactionReply.Written());
             }
         };

@@ -99,10 +99,7 @@ final class PeerMessages {
             case HELD_BY -> new TransactionReply.Held(answer.getHeldBy());
             case ORPHANED -> new TransactionReply.Orphaned(TransactionRecordCodec.decision(answer.getOrphaned()));
             case IS_WRITTEN -> new TransactionReply.Written();
-            case FAILURE ->
-                new TransactionReply.Refused(
-                        ErrorCodes.fromProto(answer.getFailure().getCode()),
-                        answer.getFailure().getMessage());
+            case FAILURE -> new TransactionReply.Refused(ErrorCodes.read(answer.getFailure()));
             case KIND_NOT_SET ->
                 new TransactionReply.Refused(ErrorCode.UNAVAILABLE, "a newer broker gave an answer of an unknown kind");
         };

@@ -60,7 +60,7 @@ final class TransactionPeers {
                     byBroker.computeIfAbsent(broker, absent -> new ArrayList<>())
                             .add(outgoing);
                 case Destination.Missing missing ->
-                    outgoing.reply().complete(new TransactionReply.Refused(missing.code(), missing.message()));
+                    outgoing.reply().complete(new TransactionReply.Refused(missing.failure()));
             }
         }
         byBroker.forEach((broker, questions) -> {
@@ -96,7 +96,7 @@ final class TransactionPeers {
                 loop,
                 broker,
                 questions.stream().map(Outgoing::awaited).toList(),
-                why -> new TransactionReply.Refused(why.code(), why.message()));
+                why -> new TransactionReply.Refused(why));
         ConsultRequest request = ConsultRequest.newBuilder()
                 .addAllQuestions(questionsOf(questions))
                 .build();

@@ -85,8 +85,8 @@ public final class TransactionCoordination {
     /** Finds the coordinator of a transactional id, and creates {@code __transaction_state} first if needed. */
     public CompletableFuture<Destination> find(String transactionalId) {
         return check(transactionalId)
-                .map(refused -> CompletableFuture.<Destination>completedFuture(
-                        new Destination.Missing(refused.code(), refused.message())))
+                .map(refused ->
+                        CompletableFuture.<Destination>completedFuture(new Destination.Missing(refused.failure())))
                 .orElseGet(() -> coordinators.topic().find(transactionalId));
     }
 

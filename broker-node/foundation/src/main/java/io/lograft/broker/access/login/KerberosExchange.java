@@ -3,6 +3,7 @@ package io.lograft.broker.access.login;
 import io.lograft.broker.access.Identity;
 import io.lograft.broker.access.RefusedException;
 import io.lograft.metadata.control.TopicRules;
+import io.lograft.model.FutureErrors;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -66,7 +67,7 @@ final class KerberosExchange implements SaslExchange {
                 return server.evaluateResponse(message);
             });
         } catch (CompletionException failed) {
-            throw refuse(TicketFault.of(failed.getCause(), ticket, keytab));
+            throw refuse(TicketFault.of(FutureErrors.unwrap(failed), ticket, keytab));
         }
     }
 

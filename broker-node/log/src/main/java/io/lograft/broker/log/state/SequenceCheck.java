@@ -1,6 +1,8 @@
 package io.lograft.broker.log.state;
 
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FailedResult;
+import io.lograft.model.Failure;
 
 /** The log's verdict on the sequence numbers of a batch that is to be appended. */
 public sealed interface SequenceCheck {
@@ -13,5 +15,9 @@ public sealed interface SequenceCheck {
     record Duplicate(long firstOffset, long lastOffset) implements SequenceCheck {}
 
     /** It must not be appended. */
-    record Refused(ErrorCode error, String message) implements SequenceCheck {}
+    record Refused(Failure failure) implements SequenceCheck, FailedResult {
+        public Refused(ErrorCode code, String message) {
+            this(new Failure(code, message));
+        }
+    }
 }

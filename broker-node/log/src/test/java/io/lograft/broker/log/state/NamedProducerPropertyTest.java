@@ -150,7 +150,7 @@ final class NamedProducerPropertyTest {
                     wait(session, batch, duplicate.firstOffset(), duplicate.lastOffset(), true);
                 case SequenceCheck.Refused refused -> {
                     if (session != null) {
-                        session.refused(batch, new Failure(refused.error(), refused.message()));
+                        session.refused(batch, new Failure(refused.code(), refused.message()));
                     }
                 }
             }

@@ -51,7 +51,7 @@ final class NamedSequencesTest {
 
     private static void assertRefused(SequenceCheck check, ErrorCode code, String part) {
         assertThat(check).isInstanceOf(SequenceCheck.Refused.class);
-        assertThat(((SequenceCheck.Refused) check).error()).isEqualTo(code);
+        assertThat(((SequenceCheck.Refused) check).code()).isEqualTo(code);
         assertThat(((SequenceCheck.Refused) check).message()).contains(part);
     }
 

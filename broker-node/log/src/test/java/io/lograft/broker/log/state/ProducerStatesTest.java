@@ -31,7 +31,7 @@ final class ProducerStatesTest {
 
     private static void assertRefused(SequenceCheck check, ErrorCode code) {
         assertThat(check).isInstanceOf(SequenceCheck.Refused.class);
-        assertThat(((SequenceCheck.Refused) check).error()).isEqualTo(code);
+        assertThat(((SequenceCheck.Refused) check).code()).isEqualTo(code);
         assertThat(((SequenceCheck.Refused) check).message()).contains("producer 44");
     }
 

@@ -40,7 +40,7 @@ final class TransactionalProducerStatesTest {
     }
 
     private static ErrorCode error(SequenceCheck check) {
-        return ((SequenceCheck.Refused) check).error();
+        return ((SequenceCheck.Refused) check).code();
     }
 
     @Test

@@ -3,9 +3,9 @@ package io.lograft.broker.mirror.runtime;
 import io.lograft.access.AccessEntry;
 import io.lograft.access.BlockedUser;
 import io.lograft.access.StoredPassword;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.mirror.AccessMerge;
 import io.lograft.broker.mirror.CopiedAcls;
-import io.lograft.broker.mirror.MirrorException;
 import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.Mirror;
@@ -33,7 +33,7 @@ record AccessSync(
         FollowedAccess.Scope scope,
         List<AccessEntry> entries,
         List<String> notes,
-        Optional<MirrorException> refusal) {
+        Optional<RefusedException> refusal) {
     /** Reads and applies what the mirror follows, which may be nothing. */
     static CompletableFuture<Void> follow(MirrorContext context, Mirror mirror, MirrorLoop loop) {
         MirrorsImage mirrors = context.image().mirrors();
@@ -76,7 +76,7 @@ record AccessSync(
         try {
             CopiedAcls acls = CopiedAcls.of(all, known);
             return new AccessSync(context, mirror, scope, List.copyOf(acls.rules()), acls.notes(), Optional.empty());
-        } catch (MirrorException unsafe) {
+        } catch (RefusedException unsafe) {
             List<AccessEntry> rules = List.copyOf(
                     all.rules().stream().filter(CopiedAcls::isCopied).toList());
             return new AccessSync(context, mirror, scope, rules, List.of(), Optional.of(unsafe));

@@ -1,9 +1,10 @@
 package io.lograft.broker.mirror.runtime;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.mirror.ChangeOverCore;
 import io.lograft.broker.mirror.ChangeOverEffect;
 import io.lograft.broker.mirror.ChangeOverEvent;
-import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.OffsetCopy;
 import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.metadata.command.Mirror;
@@ -44,7 +45,7 @@ final class ChangeOverRun implements MirrorLoop.Work {
         return loop;
     }
 
-    /** Fails with a {@link MirrorException}. */
+    /** Fails with a {@link RefusedException}. */
     CompletableFuture<Outcome> outcome() {
         return outcome;
     }
@@ -60,7 +61,7 @@ final class ChangeOverRun implements MirrorLoop.Work {
 
     @Override
     public void end() {
-        outcome.completeExceptionally(new MirrorException(ErrorCode.UNAVAILABLE, "the broker is stopping"));
+        outcome.completeExceptionally(new RefusedException(ErrorCode.UNAVAILABLE, "the broker is stopping"));
     }
 
     private void on(ChangeOverEvent event) {
@@ -68,7 +69,7 @@ final class ChangeOverRun implements MirrorLoop.Work {
                 core.on(event, context.image(), context.clock().nowMs());
         try {
             carryOut(effect);
-        } catch (MirrorException unusableFile) {
+        } catch (RefusedException unusableFile) {
             answer(CompletableFuture.failedFuture(unusableFile));
         }
     }
@@ -102,7 +103,7 @@ final class ChangeOverRun implements MirrorLoop.Work {
                 loop.close();
                 outcome.complete(new Outcome(success, surveyBeforeLastChange));
             }
-            case ChangeOverEffect.Fail(MirrorException cause) -> {
+            case ChangeOverEffect.Fail(RefusedException cause) -> {
                 loop.close();
                 outcome.completeExceptionally(cause);
             }
@@ -115,7 +116,7 @@ final class ChangeOverRun implements MirrorLoop.Work {
                 on(event);
             } else {
                 loop.disconnect();
-                on(new ChangeOverEvent.Failed(MirrorException.of(failure)));
+                on(new ChangeOverEvent.Failed(MirrorFailures.of(failure)));
             }
         }));
     }
@@ -151,7 +152,7 @@ final class ChangeOverRun implements MirrorLoop.Work {
                 .handle((done, failure) -> failure == null
                         ? List.of()
                         : List.of("the last changes of ACLs and users are NOT copied: "
-                                + MirrorException.of(failure).getMessage()));
+                                + MirrorFailures.of(failure).getMessage()));
     }
 
     private CompletableFuture<ChangeOverEvent> copyOffsets(Set<String> topics, List<String> earlierNotes) {

@@ -1,10 +1,10 @@
 package io.lograft.broker.mirror.runtime;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.mirror.ChangeOver;
 import io.lograft.broker.mirror.ChangeOverCore;
 import io.lograft.broker.mirror.ChangeOverUndo;
 import io.lograft.broker.mirror.GroupsAtRisk;
-import io.lograft.broker.mirror.MirrorException;
 import io.lograft.broker.text.TerminalText;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Mirror;
@@ -48,7 +48,7 @@ final class ChangeOverRuns {
         this.starter = starter;
     }
 
-    /** Throws {@link MirrorException} for a request that cannot work. The future fails with one too. */
+    /** Throws {@link RefusedException} for a request that cannot work. The future fails with one too. */
     CompletableFuture<EndMirrorResponse> serve(EndMirrorRequest asked) {
         long timeoutMs = asked.getTimeoutMs() <= 0 ? DEFAULT_MS : Math.min(asked.getTimeoutMs(), TIMEOUT_MS_MAX);
         ChangeOver.Request request = new ChangeOver.Request(

@@ -1,8 +1,9 @@
 package io.lograft.broker.mirror.runtime;
 
 import io.grpc.MethodDescriptor;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.group.service.GroupCoordination;
-import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.broker.queue.QueueCommand;
 import io.lograft.broker.queue.service.QueueCoordination;
@@ -98,11 +99,11 @@ public record GrpcMirrorPeers(GroupCoordination groups, QueueCoordination queues
         return callCoordinator(queue, QueueServiceGrpc.getDescribeQueueMethod(), describe)
                 .<List<String>>thenApply(found -> {
                     if (found.getMembersCount() > 0) {
-                        throw new MirrorException(ErrorCode.GROUP_NOT_EMPTY, "the queue has workers");
+                        throw new RefusedException(ErrorCode.GROUP_NOT_EMPTY, "the queue has workers");
                     }
                     return found.getTopicsList();
                 })
-                .exceptionallyCompose(failure -> MirrorException.of(failure).code() == ErrorCode.UNKNOWN_GROUP
+                .exceptionallyCompose(failure -> MirrorFailures.of(failure).code() == ErrorCode.UNKNOWN_GROUP
                         ? callCoordinator(queue, QueueServiceGrpc.getCreateQueueMethod(), create)
                                 .thenApply(created -> List.<String>of())
                         : CompletableFuture.failedFuture(failure));
@@ -112,7 +113,7 @@ public record GrpcMirrorPeers(GroupCoordination groups, QueueCoordination queues
     public CompletableFuture<Long> queueStart(String queue, PartitionId partition) {
         return queues.command(queue, partition, new QueueCommand.Describe()).thenApply(report -> {
             if (report.error() != ErrorCode.NONE) {
-                throw new MirrorException(report.error(), report.message());
+                throw new RefusedException(report.error(), report.message());
             }
             return report.status().startOffset();
         });
@@ -136,20 +137,20 @@ public record GrpcMirrorPeers(GroupCoordination groups, QueueCoordination queues
                 });
     }
 
-    private static MirrorException refusal(Failure failure) {
-        return new MirrorException(ErrorCodes.fromProto(failure.getCode()), failure.getMessage());
+    private static RefusedException refusal(Failure failure) {
+        return new RefusedException(ErrorCodes.read(failure));
     }
 
     private <Q, R> CompletableFuture<R> callCoordinator(String group, MethodDescriptor<Q, R> method, Q request) {
         return groups.find(group).thenCompose(coordinator -> call(peers, coordinator, method, request, GROUP_MS));
     }
 
-    /** Fails with a {@link MirrorException}. */
+    /** Fails with a {@link RefusedException}. */
     static <Q, R> CompletableFuture<R> call(
             PeerCalls peers, Destination destination, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
         return peers.askAsBroker(destination, method, request, timeoutMs).exceptionally(failure -> {
             RemoteError error = GrpcErrors.of(failure);
-            throw new MirrorException(error.code(), error.message());
+            throw new RefusedException(error.failure());
         });
     }
 }

@@ -1,10 +1,11 @@
 package io.lograft.broker.mirror.runtime;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.mirror.CopiedSettings;
 import io.lograft.broker.mirror.CopyEffect;
 import io.lograft.broker.mirror.CopyEvent;
 import io.lograft.broker.mirror.CopyReport;
-import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.PartitionCopy;
 import io.lograft.broker.mirror.SourceAnswer;
 import io.lograft.broker.mirror.SourceView;
@@ -123,7 +124,7 @@ final class LedCopy {
                             mirror.keepsRecords(),
                             tombstoneMs(),
                             storedAgeMs().orElse(0L))));
-        } catch (MirrorException unreadable) {
+        } catch (RefusedException unreadable) {
             on(new CopyEvent.Interrupted(unreadable.getMessage()));
         }
     }
@@ -187,7 +188,7 @@ final class LedCopy {
                                 append(batches, done);
                             } else {
                                 done.accept(new CopyEvent.AppendRefused(
-                                        MirrorException.of(failure).getMessage()));
+                                        MirrorFailures.of(failure).getMessage()));
                             }
                             return null;
                         },

@@ -1,7 +1,8 @@
 package io.lograft.broker.mirror.runtime;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.concurrent.Clock;
-import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.service.ClusterState;
@@ -29,7 +30,7 @@ import java.util.function.LongSupplier;
  * The parts of a broker that its mirrors use. Safe for use by several threads.
  *
  * @param records reads this broker's own partitions, also from remote storage
- * @param sources connects to a source, or throws {@link MirrorException}
+ * @param sources connects to a source, or throws {@link RefusedException}
  * @param schemas empty for a source without a schema registry
  */
 public record MirrorContext(
@@ -67,7 +68,7 @@ public record MirrorContext(
 
     /** Throws for a name that no mirror has. */
     Mirror mirror(String name) {
-        return image().mirrors().named(name).orElseThrow(() -> MirrorException.of(MirrorRules.unknown(name)));
+        return image().mirrors().named(name).orElseThrow(() -> MirrorFailures.of(MirrorRules.unknown(name)));
     }
 
     /** A loop that is not started yet, with a connection of its own to the mirror's source. */
@@ -75,7 +76,7 @@ public record MirrorContext(
         return new MirrorLoop(kind + " " + mirror.name(), () -> sources.apply(mirror.source()), work);
     }
 
-    /** Fails with a {@link MirrorException} if the change is refused. */
+    /** Fails with a {@link RefusedException} if the change is refused. */
     CompletableFuture<Void> change(MirrorChange change) {
         return changeAll(List.of(change));
     }
@@ -88,10 +89,10 @@ public record MirrorContext(
                 .thenAccept(replies -> replies.forEach(MirrorContext::check));
     }
 
-    /** Throws a refusal as a {@link MirrorException}. */
+    /** Throws a refusal as a {@link RefusedException}. */
     static void check(CommandReply reply) {
         if (!reply.isOk()) {
-            throw MirrorException.of(reply);
+            throw MirrorFailures.of(reply);
         }
     }
 
@@ -111,12 +112,12 @@ public record MirrorContext(
         return done.thenApply(all -> replies);
     }
 
-    /** Waits on the thread of a request, and throws the future's {@link MirrorException}. */
+    /** Waits on the thread of a request, and throws the future's {@link RefusedException}. */
     static <T> T await(CompletableFuture<T> future) {
         try {
             return future.join();
         } catch (CompletionException failed) {
-            throw MirrorException.of(failed);
+            throw MirrorFailures.of(failed);
         }
     }
 }

@@ -2,8 +2,9 @@ package io.lograft.broker.mirror.runtime;
 
 import io.lograft.access.AccessEntry;
 import io.lograft.access.AccessRule;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.mirror.AccessMerge;
-import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.NameFilter;
 import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.broker.mirror.SourceView;
@@ -89,19 +90,19 @@ final class MirrorCreation {
                 .map(ADDRESS::matcher)
                 .allMatch(address -> address.matches() && Integer.parseInt(address.group(2)) <= PORT_MAX);
         if (!areValid || addresses.size() > ADDRESSES_MAX) {
-            throw new MirrorException(
+            throw new RefusedException(
                     ErrorCode.INVALID_REQUEST,
                     "the source must be HOST:PORT, or up to " + ADDRESSES_MAX + " of them with commas between");
         }
         if (options.getSchemaRegistryUrl().contains("@")
                 || options.getSchemaRegistryUrl().length() > URL_CHARS_MAX) {
-            throw new MirrorException(
+            throw new RefusedException(
                     ErrorCode.INVALID_REQUEST,
                     "the schema registry's URL has " + URL_CHARS_MAX
                             + " characters at most, and its login belongs in client.properties");
         }
         if (options.getThrottleBytesPerSecond() < 0) {
-            throw new MirrorException(ErrorCode.INVALID_REQUEST, "the throttle must not be negative");
+            throw new RefusedException(ErrorCode.INVALID_REQUEST, "the throttle must not be negative");
         }
     }
 
@@ -124,7 +125,7 @@ final class MirrorCreation {
 
     private void check(Mirror mirror) {
         MirrorRules.check(context.image(), mirror).ifPresent(refusal -> {
-            throw MirrorException.of(refusal);
+            throw MirrorFailures.of(refusal);
         });
     }
 
@@ -133,7 +134,7 @@ final class MirrorCreation {
                 .filter(name -> topics.plans().get(name) instanceof TopicPlan.Circle)
                 .toList();
         if (!copies.isEmpty()) {
-            throw new MirrorException(
+            throw new RefusedException(
                     ErrorCode.INVALID_REQUEST,
                     "mirrors must not form a circle, and the source copies these topics from this cluster: "
                             + Amount.some(copies) + ". Promote them there, or leave them out with --exclude");
@@ -150,7 +151,7 @@ final class MirrorCreation {
                     response.addGroups(name);
                 }
             });
-        } catch (MirrorException unknown) {
+        } catch (RefusedException unknown) {
             response.addNotes("the groups cannot be listed now: " + unknown.getMessage());
         }
     }
@@ -160,7 +161,7 @@ final class MirrorCreation {
             return request.getAcls() ? FollowedAccess.Scope.ACLS : FollowedAccess.Scope.NONE;
         }
         if (!context.image().supports(Feature.STANDBY_MIRRORS)) {
-            throw new MirrorException(
+            throw new RefusedException(
                     ErrorCode.UNSUPPORTED_VERSION,
                     "copying users needs metadata version " + Feature.STANDBY_MIRRORS.version());
         }
@@ -223,7 +224,7 @@ final class MirrorCreation {
                 .topic(topic)
                 .flatMap(found -> TopicSettingTable.READ_ONLY.ofTopic(found.configs()))
                 .orElse(false)) {
-            throw new MirrorException(
+            throw new RefusedException(
                     ErrorCode.UNSAFE_CHANGE, "topic " + topic + " needs read.only=true before a mirror takes it over");
         }
     }

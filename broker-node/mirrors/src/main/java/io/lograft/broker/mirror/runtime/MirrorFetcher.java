@@ -1,9 +1,10 @@
 package io.lograft.broker.mirror.runtime;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.log.compact.Throttle;
 import io.lograft.broker.mirror.CopyEvent;
 import io.lograft.broker.mirror.FetchWindows;
-import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.PartitionCopy;
 import io.lograft.broker.mirror.SourceAnswer;
 import io.lograft.broker.mirror.SourceCluster;
@@ -191,7 +192,7 @@ final class MirrorFetcher implements MirrorLoop.Work {
                 var unused = loop.source();
                 connectedAtMs = nowMs();
             }
-        } catch (MirrorException unusable) {
+        } catch (RefusedException unusable) {
             lostSource("broker " + context.state().self() + ": " + unusable.getMessage());
             viewAtMs = nowMs() + FILE_RETRY_MS;
             return;
@@ -209,7 +210,7 @@ final class MirrorFetcher implements MirrorLoop.Work {
                     if (failure == null) {
                         route(asked, view);
                     } else {
-                        lostSource(MirrorException.of(failure).getMessage());
+                        lostSource(MirrorFailures.of(failure).getMessage());
                     }
                 }));
     }
@@ -340,7 +341,7 @@ final class MirrorFetcher implements MirrorLoop.Work {
                                 LOG.info(
                                         "mirror {} stores its progress later: {}",
                                         mirror.name(),
-                                        MirrorException.of(failure).getMessage());
+                                        MirrorFailures.of(failure).getMessage());
                             }
                         },
                         loop);

@@ -1,8 +1,8 @@
 package io.lograft.broker.mirror.runtime;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MetricFamily;
-import io.lograft.broker.mirror.MirrorException;
 import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.FollowedAccess;
@@ -39,7 +39,7 @@ import java.util.stream.Collectors;
 
 /**
  * Starts and stops the threads of this broker's mirrors as the metadata say, and serves the operators' requests. Safe
- * for use by several threads. The methods for requests block, and throw {@link MirrorException}.
+ * for use by several threads. The methods for requests block, and throw {@link RefusedException}.
  */
 public final class MirrorRuntime implements AutoCloseable {
     private final MirrorContext context;
@@ -188,7 +188,7 @@ public final class MirrorRuntime implements AutoCloseable {
                     case MIRROR_ACTION_ACCESS ->
                         new MirrorChange.FollowAccess(mirror, readableScope(mirror, request.getAccess()));
                     case MIRROR_ACTION_UNSPECIFIED, UNRECOGNIZED ->
-                        throw new MirrorException(ErrorCode.INVALID_REQUEST, "the request names no known action");
+                        throw new RefusedException(ErrorCode.INVALID_REQUEST, "the request names no known action");
                 }));
     }
 
@@ -199,7 +199,7 @@ public final class MirrorRuntime implements AutoCloseable {
             case MIRROR_ACCESS_ACLS -> FollowedAccess.Scope.ACLS;
             case MIRROR_ACCESS_USERS -> FollowedAccess.Scope.USERS;
             case MIRROR_ACCESS_UNSPECIFIED, UNRECOGNIZED ->
-                throw new MirrorException(ErrorCode.INVALID_REQUEST, "the request names no known access");
+                throw new RefusedException(ErrorCode.INVALID_REQUEST, "the request names no known access");
         };
         if (scope == FollowedAccess.Scope.NONE) {
             return scope;

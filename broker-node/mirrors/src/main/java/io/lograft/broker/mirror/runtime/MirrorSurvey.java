@@ -1,7 +1,7 @@
 package io.lograft.broker.mirror.runtime;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.mirror.CopyReport;
-import io.lograft.broker.mirror.MirrorException;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -55,7 +55,7 @@ record MirrorSurvey(List<CopyStatus> partitions, UpkeepStatus upkeep, boolean is
                                 .collect(Collectors.toMap(CopyStates::partition, Function.identity())));
                 upkeep.mergeFrom(report.getUpkeep());
                 isCurrent &= report.getMetadataIndex() >= image.index();
-            } catch (MirrorException silent) {
+            } catch (RefusedException silent) {
                 upkeep.addNotes("broker " + broker.getKey() + " does not answer: " + silent.getMessage());
                 isCurrent = false;
             }

@@ -2,7 +2,7 @@ package io.lograft.broker.mirror.runtime;
 
 import io.lograft.broker.mirror.CopyReport;
 import io.lograft.broker.mirror.GroupsAtRisk;
-import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.OffsetCopy;
 import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.metadata.command.Feature;
@@ -130,8 +130,7 @@ final class MirrorUpkeep implements MirrorLoop.Work {
         if (schemas.isPresent() && schemaCopy.isDone()) {
             schemaCopy = schemas.get()
                     .copyAll()
-                    .exceptionally(
-                            failure -> List.of(MirrorException.of(failure).getMessage()))
+                    .exceptionally(failure -> List.of(MirrorFailures.of(failure).getMessage()))
                     .thenAccept(notes -> schemaNotes = notes);
         }
     }
@@ -260,7 +259,7 @@ final class MirrorUpkeep implements MirrorLoop.Work {
                 .whenComplete((done, failure) -> loop.execute(() -> {
                     isBusy = false;
                     if (failure != null) {
-                        onTrouble.accept(MirrorException.of(failure).getMessage());
+                        onTrouble.accept(MirrorFailures.of(failure).getMessage());
                         loop.disconnect();
                     }
                     atEnd.run();

@@ -1,10 +1,11 @@
 package io.lograft.broker.mirror.runtime;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.concurrent.Futures;
 import io.lograft.broker.mirror.CopyReport;
 import io.lograft.broker.mirror.GroupOffsetPolicy;
 import io.lograft.broker.mirror.GroupsAtRisk;
-import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.NameFilter;
 import io.lograft.broker.mirror.OffsetBarrier;
 import io.lograft.broker.mirror.OffsetBarrier.Reading;
@@ -225,7 +226,7 @@ final class OffsetSync {
                         loop);
     }
 
-    private static List<String> notesOnRefusals(SortedMap<String, MirrorException> refusals) {
+    private static List<String> notesOnRefusals(SortedMap<String, RefusedException> refusals) {
         List<String> notes = new ArrayList<>();
         List<String> activeHere = new ArrayList<>();
         refusals.forEach((group, refused) -> {
@@ -275,23 +276,23 @@ final class OffsetSync {
     }
 
     /** Acts on one group after the other. Returns the lasting refusals, or fails at the end with one that may pass. */
-    private <T> CompletableFuture<SortedMap<String, MirrorException>> forEach(
+    private <T> CompletableFuture<SortedMap<String, RefusedException>> forEach(
             SortedMap<String, T> groups, BiFunction<String, T, CompletableFuture<Void>> action) {
-        SortedMap<String, MirrorException> refusals = new TreeMap<>();
+        SortedMap<String, RefusedException> refusals = new TreeMap<>();
         CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
         for (Map.Entry<String, T> group : groups.entrySet()) {
             done = done.thenCompose(before -> action.apply(group.getKey(), group.getValue()))
                     .handleAsync(
                             (nothing, failure) -> {
                                 if (failure != null) {
-                                    refusals.put(group.getKey(), MirrorException.of(failure));
+                                    refusals.put(group.getKey(), MirrorFailures.of(failure));
                                 }
                                 return null;
                             },
                             loop);
         }
         return done.thenApply(all -> {
-            for (MirrorException refused : refusals.values()) {
+            for (RefusedException refused : refusals.values()) {
                 if (refused.code().isRetriable()) {
                     throw refused;
                 }

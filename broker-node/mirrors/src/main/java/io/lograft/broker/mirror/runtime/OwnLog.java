@@ -1,9 +1,9 @@
 package io.lograft.broker.mirror.runtime;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.log.LogRead;
 import io.lograft.broker.log.ReadLimit;
 import io.lograft.broker.log.cache.ReadCache;
-import io.lograft.broker.mirror.MirrorException;
 import io.lograft.broker.mirror.OwnTail;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
@@ -11,6 +11,7 @@ import io.lograft.broker.replica.runtime.ReadView;
 import io.lograft.broker.service.OffsetAppends;
 import io.lograft.broker.service.read.ReadSource;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FutureErrors;
 import io.lograft.model.PartitionId;
 import io.lograft.record.BatchReader;
 import io.lograft.record.RecordBatch;
@@ -52,7 +53,7 @@ record OwnLog(PartitionRuntime replica, ReadView view) {
     }
 
     /**
-     * Throws {@link MirrorException} if the log cannot be read now. It looks only at the local part, because remote
+     * Throws {@link RefusedException} if the log cannot be read now. It looks only at the local part, because remote
      * storage would hold up the copies of all other partitions.
      */
     OwnTail tail() {
@@ -86,10 +87,10 @@ record OwnLog(PartitionRuntime replica, ReadView view) {
                         .join();
             }
         } catch (CompletionException failed) {
-            String why = failed.getCause() instanceof TimeoutException
+            String why = FutureErrors.unwrap(failed) instanceof TimeoutException
                     ? "remote storage does not answer"
-                    : failed.getCause().getMessage();
-            throw new MirrorException(ErrorCode.REMOTE_STORAGE_UNAVAILABLE, replica.name() + ": " + why);
+                    : FutureErrors.unwrap(failed).getMessage();
+            throw new RefusedException(ErrorCode.REMOTE_STORAGE_UNAVAILABLE, replica.name() + ": " + why);
         }
     }
 
@@ -107,11 +108,11 @@ record OwnLog(PartitionRuntime replica, ReadView view) {
             }
         } catch (IOException failed) {
             replica.readFailed(failed);
-            throw new MirrorException(
+            throw new RefusedException(
                     ErrorCode.STORAGE_ERROR, replica.name() + " cannot be read: " + failed.getMessage());
         }
         if (batches.isEmpty()) {
-            throw new MirrorException(
+            throw new RefusedException(
                     ErrorCode.OFFSET_NOT_AVAILABLE, "offset " + offset + " of " + replica.name() + " was just deleted");
         }
         return batches;

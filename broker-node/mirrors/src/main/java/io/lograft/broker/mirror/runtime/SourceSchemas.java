@@ -1,6 +1,6 @@
 package io.lograft.broker.mirror.runtime;
 
-import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.record.RecordBatch;
 import java.util.List;
@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Copies the schemas of a source that has a {@link Mirror.Source#registryUrl}. The futures complete in limited time, on
- * any thread, or fail with a {@link MirrorException}. Safe for use by several threads.
+ * any thread, or fail with a {@link RefusedException}. Safe for use by several threads.
  */
 public interface SourceSchemas {
     /** Asks the source's registry, and copies nothing. */

@@ -1,8 +1,9 @@
 package io.lograft.broker.mirror.runtime;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.mirror.ChangeOverEvent;
 import io.lograft.broker.mirror.ChangeOverEvent.Access;
-import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.broker.mirror.SourceView;
 import io.lograft.broker.service.LinkSettings;
@@ -43,7 +44,7 @@ record SourceTopics(Mirror mirror, SourceCluster source, Collection<String> topi
                 TopicPartition partition = new TopicPartition(topic, number);
                 Optional<SourceView.Leader> leader = view.leader(partition);
                 if (leader.isEmpty()) {
-                    return CompletableFuture.failedFuture(MirrorException.ofSource(view.absence(partition)));
+                    return CompletableFuture.failedFuture(MirrorFailures.ofSource(view.absence(partition)));
                 }
                 byLeader.computeIfAbsent(leader.get().broker(), first -> new ArrayList<>())
                         .add(partition);
@@ -93,9 +94,9 @@ record SourceTopics(Mirror mirror, SourceCluster source, Collection<String> topi
                         done = done.thenCompose(before -> isWanted.getAsBoolean()
                                         ? source.alter(view.anyBroker(), topic, READ_ONLY, value)
                                         : CompletableFuture.failedFuture(
-                                                MirrorException.ofSource("another command has taken over")))
+                                                MirrorFailures.ofSource("another command has taken over")))
                                 .exceptionally(failure -> {
-                                    MirrorException cause = MirrorException.of(failure);
+                                    RefusedException cause = MirrorFailures.of(failure);
                                     if (cause.code() != ErrorCode.POLICY_VIOLATION) {
                                         throw cause;
                                     }

@@ -1,6 +1,7 @@
 package io.lograft.broker.mirror.runtime;
 
-import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.RecordMatch;
 import io.lograft.broker.mirror.SourceAnswer;
 import io.lograft.broker.mirror.SourceBatches;
@@ -52,7 +53,7 @@ record Verification(MirrorContext context, VerifyMirrorRequest request) {
             }
         }
         if (request.getRelayed() || !partition.hasLeader()) {
-            throw new MirrorException(ErrorCode.LEADER_NOT_AVAILABLE, name() + " has no leader now");
+            throw new RefusedException(ErrorCode.LEADER_NOT_AVAILABLE, name() + " has no leader now");
         }
         return MirrorContext.await(GrpcMirrorPeers.call(
                 context.brokers(),
@@ -74,8 +75,7 @@ record Verification(MirrorContext context, VerifyMirrorRequest request) {
         if (replacement.isPresent()) {
             return found.setDifference(replacement.get()).build();
         }
-        SourceView.Leader leader =
-                view.leader(name()).orElseThrow(() -> MirrorException.ofSource(view.absence(name())));
+        SourceView.Leader leader = view.leader(name()).orElseThrow(() -> MirrorFailures.ofSource(view.absence(name())));
         long firstOffset = found.getNextOffset();
         long untilMs = context.clock().nowMs() + WORK_MS;
         while (found.getNextOffset() < found.getEndOffset()
@@ -89,7 +89,7 @@ record Verification(MirrorContext context, VerifyMirrorRequest request) {
                 when !records.bytes().hasRemaining() && records.lastStableOffset() > read.offset() -> {
                     // A source with tiered storage sends nothing until it has downloaded the records.
                     if (found.getNextOffset() == firstOffset && context.clock().nowMs() >= untilMs) {
-                        throw MirrorException.ofSource(
+                        throw MirrorFailures.ofSource(
                                 "the source sends no records of " + name() + " from offset " + firstOffset);
                     }
                 }
@@ -98,7 +98,7 @@ record Verification(MirrorContext context, VerifyMirrorRequest request) {
                 case SourceAnswer.Throttled throttled -> {
                     // The next fetch waits for as long as the source has asked.
                 }
-                case SourceAnswer.Unavailable(String reason) -> throw MirrorException.ofSource(reason);
+                case SourceAnswer.Unavailable(String reason) -> throw MirrorFailures.ofSource(reason);
                 default -> found.setDifference(endsEarly(found));
             }
         }
@@ -131,8 +131,8 @@ record Verification(MirrorContext context, VerifyMirrorRequest request) {
         return new TopicPartition(request.getTopic(), request.getPartition());
     }
 
-    private MirrorException unknown(ErrorCode code) {
-        return new MirrorException(
+    private RefusedException unknown(ErrorCode code) {
+        return new RefusedException(
                 code,
                 "mirror " + request.getName() + " has no partition " + request.getPartition() + " of topic '"
                         + TopicRules.abbreviate(request.getTopic()) + "'");

@@ -300,7 +300,7 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
     }
 
     void end(Failure refusal) {
-        StatusRuntimeException failure = GrpcErrors.exception(refusal.code(), refusal.message());
+        StatusRuntimeException failure = GrpcErrors.exception(refusal);
         end(failure.getStatus(), failure.getTrailers());
     }
 

@@ -207,7 +207,7 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
             }
             permit.signIn(who).ifPresent(why -> {
                 permit.close();
-                throw new RefusedException(ErrorCode.BUSY, why);
+                throw new RefusedException(why);
             });
         });
         return who;

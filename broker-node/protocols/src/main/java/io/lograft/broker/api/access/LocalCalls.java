@@ -171,7 +171,7 @@ public final class LocalCalls {
         public void close(Status status, Metadata trailers) {
             if (!status.isOk()) {
                 RemoteError error = GrpcErrors.of(status.asRuntimeException(trailers));
-                failure = new Failure(error.code(), error.message());
+                failure = error.failure();
             }
             closed.countDown();
             wanted.release();

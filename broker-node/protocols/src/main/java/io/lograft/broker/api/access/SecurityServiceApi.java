@@ -105,6 +105,7 @@ public final class SecurityServiceApi extends SecurityServiceGrpc.SecurityServic
                         .setAllowed(verdict.isAllowed() || isAllowedAsName)
                         .setEnforced(gatekeeper.isEnforcing())
                         .setReason(reason)
+                        .setSuperUser(verdict.ground() == Rights.Ground.SUPER_USER)
                         .addAllNearMisses(new NearMisses(rights, who, operation, resource).find())
                         .build());
     }

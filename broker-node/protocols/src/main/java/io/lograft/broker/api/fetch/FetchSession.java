@@ -15,6 +15,7 @@ import io.lograft.broker.service.read.ReadCursor;
 import io.lograft.broker.service.read.ReadStart;
 import io.lograft.broker.transport.Callers;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.FetchPosition;
 import io.lograft.proto.v1.FetchRemoval;
@@ -226,7 +227,7 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
     }
 
     private void tell(FetchPosition request, FetchVerdict.Refused refused) {
-        FetchedPartition.Builder told = failure(request, refused.code(), refused.message())
+        FetchedPartition.Builder told = failure(request, refused.failure())
                 .setLogStartOffset(refused.logStartOffset())
                 .setHighWatermark(refused.logEndOffset())
                 .setLeaderEpoch(refused.leaderEpoch());
@@ -237,11 +238,15 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
     }
 
     private static FetchedPartition.Builder failure(FetchPosition request, ErrorCode code, String message) {
+        return failure(request, new Failure(code, String.valueOf(message)));
+    }
+
+    private static FetchedPartition.Builder failure(FetchPosition request, Failure failure) {
         return FetchedPartition.newBuilder()
                 .setTopicId(request.getTopicId())
                 .setPartition(request.getPartition())
                 .setNumber(request.getNumber())
-                .setFailure(Failures.of(code, String.valueOf(message)));
+                .setFailure(Failures.of(failure));
     }
 
     private void send(FetchedPartition partition) {

@@ -130,7 +130,7 @@ public final class GroupResponses {
                                 .setSinceMs(pending.sinceMs())
                                 .addAllPartitions(WirePartitions.messages(pending.partitions())));
             }
-            case GroupReply.Refused refused -> description.setFailure(Failures.of(refused.code(), refused.message()));
+            case GroupReply.Refused refused -> description.setFailure(Failures.of(refused.failure()));
             default -> description.setCoordinator(coordinator);
         }
         return description.build();

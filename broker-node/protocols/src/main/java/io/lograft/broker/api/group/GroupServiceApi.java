@@ -166,7 +166,7 @@ public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase
             R asked = request.get();
             return handler.apply(asked, gone).thenApply(reply -> {
                 if (reply instanceof GroupReply.Refused refused) {
-                    throw new RefusedException(refused.code(), refused.message());
+                    throw new RefusedException(refused.failure());
                 }
                 return response.apply(asked, reply);
             });

@@ -2,13 +2,12 @@ package io.lograft.broker.api.mirror;
 
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.mirror.runtime.MirrorRuntime;
 import io.lograft.broker.service.AccessChanges;
 import io.lograft.broker.transport.Callers;
 import io.lograft.broker.transport.Responder;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.Failure;
 import io.lograft.proto.v1.AlterMirrorRequest;
 import io.lograft.proto.v1.AlterMirrorResponse;
 import io.lograft.proto.v1.CreateMirrorRequest;
@@ -60,7 +59,7 @@ public final class MirrorServiceApi extends MirrorServiceGrpc.MirrorServiceImplB
     /** The brokers later change ACLs and users on this caller's word. */
     private static void checkMayChangeAccess(Caller caller) {
         AccessChanges.refusalOf(caller).ifPresent(refusal -> {
-            throw new MirrorException(refusal.code(), refusal.message());
+            throw new RefusedException(refusal);
         });
     }
 
@@ -111,9 +110,6 @@ public final class MirrorServiceApi extends MirrorServiceGrpc.MirrorServiceImplB
         // The future catches an Error too, such as that of a class which the source's way to sign in needs.
         Responder.answerLater(
                 client,
-                CompletableFuture.supplyAsync(work, thread).whenComplete((response, failure) -> places.release()),
-                failure -> failure instanceof MirrorException refused
-                        ? new Failure(refused.code(), refused.getMessage())
-                        : Responder.unforeseen(failure));
+                CompletableFuture.supplyAsync(work, thread).whenComplete((response, failure) -> places.release()));
     }
 }

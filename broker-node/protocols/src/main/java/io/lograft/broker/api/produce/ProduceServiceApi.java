@@ -69,8 +69,7 @@ public final class ProduceServiceApi extends ProduceServiceGrpc.ProduceServiceIm
             case OffsetAppends.Appended done ->
                 answer.setNextOffset(done.nextOffset()).build();
             case OffsetAppends.Stopped stopped ->
-                answer.setFailure(Failures.of(
-                                stopped.refusal().code(), stopped.refusal().message()))
+                answer.setFailure(Failures.of(stopped.refusal().failure()))
                         .setLeaderHint(environment
                                 .facts()
                                 .hint(

@@ -240,7 +240,9 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
                         .setReplicasFlushed(acknowledged.replicasFlushed())
                         .setDuplicate(acknowledged.duplicate());
             case ProduceOutcome.Refused refused -> {
-                ProduceResult.Builder builder = result(correlationId, refused.code(), refused.message())
+                ProduceResult.Builder builder = ProduceResult.newBuilder()
+                        .setCorrelationId(correlationId)
+                        .setFailure(Failures.of(refused.failure()))
                         .setRefusedRecordCount(refused.records().size());
                 if (isAboutLeadership(refused.code())) {
                     builder.setLeaderHint(facts.hint(refused.leader(), refused.leaderEpoch()));

@@ -65,9 +65,8 @@ public record CommittedRedrives(GroupCoordination groups, PeerCalls peers) imple
                         commit.build(),
                         answer -> answer.getResultsList().stream()
                                 .filter(CommittedOffset::hasFailure)
-                                .<RedriveEvent>map(result -> new RedriveEvent.Failed(
-                                        ErrorCodes.fromProto(result.getFailure().getCode()),
-                                        result.getFailure().getMessage()))
+                                .<RedriveEvent>map(
+                                        result -> new RedriveEvent.Failed(ErrorCodes.read(result.getFailure())))
                                 .findFirst()
                                 .orElse(new RedriveEvent.Stored()))
                 .thenApply(event -> unlessUnusable(queue, event, new RedriveEvent.Stored()));
@@ -99,7 +98,7 @@ public record CommittedRedrives(GroupCoordination groups, PeerCalls peers) imple
                         .thenApply(reading)
                         .exceptionally(failure -> {
                             RemoteError error = GrpcErrors.of(failure);
-                            return new RedriveEvent.Failed(error.code(), error.message());
+                            return new RedriveEvent.Failed(error.failure());
                         }));
     }
 }

@@ -52,7 +52,7 @@ public record QueueRedrives(QueueLeaders queues, LeadershipBarrier barrier, Redr
         caller.flatMap(user -> user.refusal(Operation.READ, Resource.topic(name))
                         .or(() -> DeadLetterGuard.refusalToRead(user, queue, described.getTopicsList())))
                 .ifPresent(why -> {
-                    throw GrpcErrors.exception(why.code(), why.message());
+                    throw GrpcErrors.exception(why);
                 });
         // The queue's state and its position may not be back yet.
         if (image.remote().isBeingRestored()) {
@@ -98,7 +98,7 @@ public record QueueRedrives(QueueLeaders queues, LeadershipBarrier barrier, Redr
                 .setSkipped(outcome.skipped())
                 .setPostponed(outcome.postponed());
         outcome.resume().map(RedriveMessages::encode).ifPresent(response::setResume);
-        outcome.failure().ifPresent(failed -> response.setFailure(Failures.of(failed.code(), failed.message())));
+        outcome.failure().ifPresent(failed -> response.setFailure(Failures.of(failed.failure())));
         return response.build();
     }
 }

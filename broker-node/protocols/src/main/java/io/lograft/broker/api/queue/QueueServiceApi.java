@@ -203,7 +203,7 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
     }
 
     private static List<QueuePartitionReport> refuse(GroupReply.Refused refused) {
-        throw GrpcErrors.exception(refused.code(), refused.message());
+        throw GrpcErrors.exception(refused.failure());
     }
 
     private static CompletableFuture<List<QueuePartitionReport>> reports(

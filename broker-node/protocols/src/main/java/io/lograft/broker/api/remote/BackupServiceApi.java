@@ -15,6 +15,7 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.proto.v1.BackupServiceGrpc;
 import io.lograft.proto.v1.ReadPointPartsRequest;
 import io.lograft.proto.v1.ReadPointPartsResponse;
@@ -86,7 +87,7 @@ public final class BackupServiceApi extends BackupServiceGrpc.BackupServiceImplB
     private TakeRestorePointResponse response(PointOutcome outcome) {
         TakeRestorePointResponse.Builder response = TakeRestorePointResponse.newBuilder();
         switch (outcome) {
-            case PointOutcome.Declined(ErrorCode code, String message) -> throw GrpcErrors.exception(code, message);
+            case PointOutcome.Declined(Failure failure) -> throw GrpcErrors.exception(failure);
             case PointOutcome.Late(PointObstacle obstacle) -> response.setObstacle(obstacle.text());
             case PointOutcome.Saved(RestorePoint point, long timeMs) ->
                 response.setTimeMs(timeMs)

@@ -5,9 +5,10 @@ import io.grpc.stub.StreamObserver;
 import io.lograft.access.AccessEntry;
 import io.lograft.access.BlockedUser;
 import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.remote.restore.ClusterRestore;
-import io.lograft.broker.remote.restore.RestoreException;
+import io.lograft.broker.remote.restore.RestoreFailures;
 import io.lograft.broker.remote.restore.TopicRestore;
 import io.lograft.broker.service.AccessChanges;
 import io.lograft.broker.service.CommandSubmitter;
@@ -16,7 +17,6 @@ import io.lograft.broker.transport.Responder;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.Failure;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.FindDeletedTopicRequest;
 import io.lograft.proto.v1.FindDeletedTopicResponse;
@@ -122,8 +122,8 @@ public final class RestoreServiceApi extends RestoreServiceGrpc.RestoreServiceIm
         Responder.answerLater(
                 client,
                 work.get().whenComplete((response, failure) -> places.release()),
-                failure -> RestoreException.of(failure)
-                        .map(refused -> new Failure(refused.code(), refused.getMessage()))
+                failure -> RestoreFailures.of(failure)
+                        .map(RefusedException::refusal)
                         .orElseGet(() -> Responder.unforeseen(failure)));
     }
 }

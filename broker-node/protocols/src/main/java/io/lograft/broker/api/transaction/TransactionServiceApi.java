@@ -229,8 +229,8 @@ public final class TransactionServiceApi extends TransactionServiceGrpc.Transact
 
     private static <T> T unlessRefused(T reply) {
         return switch (reply) {
-            case TransactionReply.Refused refused -> throw GrpcErrors.exception(refused.code(), refused.message());
-            case GroupReply.Refused refused -> throw GrpcErrors.exception(refused.code(), refused.message());
+            case TransactionReply.Refused refused -> throw GrpcErrors.exception(refused.failure());
+            case GroupReply.Refused refused -> throw GrpcErrors.exception(refused.failure());
             default -> reply;
         };
     }

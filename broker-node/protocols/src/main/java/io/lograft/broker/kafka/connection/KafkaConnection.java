@@ -4,6 +4,7 @@ import io.lograft.access.Quota;
 import io.lograft.broker.access.QuotaHold;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.service.ProduceIntake;
+import io.lograft.model.FutureErrors;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -15,7 +16,6 @@ import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -147,7 +147,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
 
     @Override
     public void fail(Throwable cause) {
-        Throwable reason = cause instanceof CompletionException && cause.getCause() != null ? cause.getCause() : cause;
+        Throwable reason = FutureErrors.unwrap(cause);
         context.executor().execute(() -> exceptionCaught(context, reason));
     }
 

@@ -1,6 +1,6 @@
 package io.lograft.broker.kafka.source;
 
-import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.setting.SecuritySettingTable;
 import io.lograft.model.ErrorCode;
@@ -50,7 +50,7 @@ public final class ClientFile {
 
     private ClientFile() {}
 
-    /** Leaves the keys that name other files as they are. Throws {@link MirrorException}, which quotes no value. */
+    /** Leaves the keys that name other files as they are. Throws {@link RefusedException}, which quotes no value. */
     public static Map<String, String> parse(Mirror.Source source, String text) {
         Map<String, String> settings = ofCluster(source, unquoted(properties(source, text)));
         SYNONYMS.forEach((theirs, ours) ->
@@ -198,7 +198,7 @@ public final class ClientFile {
     }
 
     /** The reason must have no secret. */
-    public static MirrorException refusal(Mirror.Source source, String reason) {
-        return new MirrorException(ErrorCode.INVALID_CONFIG, source.configFile() + " cannot be used: " + reason);
+    public static RefusedException refusal(Mirror.Source source, String reason) {
+        return new RefusedException(ErrorCode.INVALID_CONFIG, source.configFile() + " cannot be used: " + reason);
     }
 }

@@ -1,9 +1,10 @@
 package io.lograft.broker.kafka.source;
 
 import io.lograft.access.AccessEntry;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.kafka.mapping.AccessExport;
 import io.lograft.broker.kafka.security.AclHandlers;
-import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.SourceAnswer;
 import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.broker.mirror.SourceView;
@@ -66,7 +67,7 @@ public final class KafkaSourceCluster implements SourceCluster {
     private final boolean hasTls;
     private Map<Integer, Node> brokers = Map.of();
 
-    /** Connects on first use. Throws {@link MirrorException} if the content of the source's file cannot be used. */
+    /** Connects on first use. Throws {@link RefusedException} if the content of the source's file cannot be used. */
     public KafkaSourceCluster(Mirror.Source source, Map<String, String> configFile) {
         SourceProperties properties = new SourceProperties(source, configFile);
         bootstrap = properties.bootstrap();
@@ -98,7 +99,7 @@ public final class KafkaSourceCluster implements SourceCluster {
 
     private SourceView viewOf(MetadataResponse response) {
         if (response.brokersById().isEmpty() || response.clusterId() == null) {
-            throw MirrorException.ofSource("the source names no broker or no cluster id; it may still be starting");
+            throw MirrorFailures.ofSource("the source names no broker or no cluster id; it may still be starting");
         }
         brokers = new TreeMap<>(response.brokersById());
         SortedMap<String, SourceView.Topic> topics = new TreeMap<>();
@@ -133,7 +134,7 @@ public final class KafkaSourceCluster implements SourceCluster {
         return ask(broker, fetch, FetchResponse.class)
                 .thenCompose(response -> withLogStarts(broker, fetch.answers(response)))
                 .exceptionally(failure ->
-                        fetch.allUnavailable(MirrorException.of(failure).getMessage()));
+                        fetch.allUnavailable(MirrorFailures.of(failure).getMessage()));
     }
 
     private CompletableFuture<Map<TopicPartition, SourceAnswer>> withLogStarts(
@@ -150,7 +151,7 @@ public final class KafkaSourceCluster implements SourceCluster {
                     failure == null
                             ? new SourceAnswer.OutOfRange(starts.get(partition))
                             : new SourceAnswer.Unavailable(
-                                    MirrorException.of(failure).getMessage())));
+                                    MirrorFailures.of(failure).getMessage())));
             return answers;
         });
     }
@@ -182,7 +183,7 @@ public final class KafkaSourceCluster implements SourceCluster {
                         offsets.put(partition, answer.offset());
                     }));
             if (!offsets.keySet().containsAll(partitions)) {
-                throw MirrorException.ofSource("the source's list of offsets leaves a partition out");
+                throw MirrorFailures.ofSource("the source's list of offsets leaves a partition out");
             }
             return offsets;
         });
@@ -249,7 +250,7 @@ public final class KafkaSourceCluster implements SourceCluster {
         Errors error = Errors.forCode(errorCode);
         boolean mayPass = error.exception() instanceof RetriableException && error != Errors.UNKNOWN_TOPIC_OR_PARTITION;
         if (error != Errors.NONE && !mayPass) {
-            throw new MirrorException(ErrorCode.POLICY_VIOLATION, refusal(error, asked));
+            throw new RefusedException(ErrorCode.POLICY_VIOLATION, refusal(error, asked));
         }
         check(errorCode, asked);
     }
@@ -267,7 +268,7 @@ public final class KafkaSourceCluster implements SourceCluster {
     @Override
     public CompletableFuture<List<AccessEntry>> users(int broker) {
         if (!hasTls) {
-            return CompletableFuture.failedFuture(new MirrorException(
+            return CompletableFuture.failedFuture(new RefusedException(
                     ErrorCode.INVALID_CONFIG, "users are copied only over TLS, which needs --from-config"));
         }
         return ask(broker, describing(AccessExport.RESOURCE_TYPE, List.of("")), DescribeConfigsResponse.class)
@@ -279,14 +280,14 @@ public final class KafkaSourceCluster implements SourceCluster {
                 ? Errors.INVALID_REQUEST
                 : Errors.forCode(results.getFirst().errorCode());
         if (error != Errors.NONE) {
-            throw MirrorException.ofSource(
+            throw MirrorFailures.ofSource(
                     refusal(error, "the list of users")
                             + ". It must be a Lograft 0.5.0 or later, where the mirror's user has an ACL for alter on the cluster");
         }
         try {
             return AccessExport.read(results.getFirst().configs());
         } catch (IllegalArgumentException unknownHere) {
-            throw MirrorException.ofSource("the source's users have no form here: " + unknownHere.getMessage());
+            throw MirrorFailures.ofSource("the source's users have no form here: " + unknownHere.getMessage());
         }
     }
 
@@ -320,7 +321,7 @@ public final class KafkaSourceCluster implements SourceCluster {
         return brokers.containsKey(broker)
                 ? CompletableFuture.completedFuture(brokers.get(broker))
                 : CompletableFuture.failedFuture(
-                        MirrorException.ofSource("the source's broker " + broker + " is not live"));
+                        MirrorFailures.ofSource("the source's broker " + broker + " is not live"));
     }
 
     /** Asks about one part of the items after the other, so that no answer is too large. */
@@ -336,7 +337,7 @@ public final class KafkaSourceCluster implements SourceCluster {
 
     static void check(short errorCode, String asked) {
         if (errorCode != Errors.NONE.code()) {
-            throw MirrorException.ofSource(refusal(Errors.forCode(errorCode), asked));
+            throw MirrorFailures.ofSource(refusal(Errors.forCode(errorCode), asked));
         }
     }
 

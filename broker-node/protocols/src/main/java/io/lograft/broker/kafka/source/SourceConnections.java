@@ -1,6 +1,7 @@
 package io.lograft.broker.kafka.source;
 
-import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.metadata.control.TopicRules;
 import io.lograft.model.AddressText;
 import java.util.ArrayDeque;
@@ -145,7 +146,7 @@ final class SourceConnections implements AutoCloseable {
             client.poll(open.size() < openBefore ? 0 : waitMs, nowMs);
         } catch (RuntimeException garbled) {
             // The parsers throw plain runtime exceptions, which do not tell whose answer it was.
-            MirrorException failure = MirrorException.ofSource(
+            RefusedException failure = MirrorFailures.ofSource(
                     "the source does not answer in Kafka's protocol: " + properties.describe(garbled));
             List.copyOf(open.values()).forEach(answer -> answer.completeExceptionally(failure));
         }
@@ -181,7 +182,7 @@ final class SourceConnections implements AutoCloseable {
             call.answer().complete(response.responseBody());
         } else if (response.versionMismatch() != null) {
             call.answer()
-                    .completeExceptionally(MirrorException.ofSource(address(call.node()) + " is too old for "
+                    .completeExceptionally(MirrorFailures.ofSource(address(call.node()) + " is too old for "
                             + call.request().apiKey().name + ", or does not offer it, and a mirror needs it: "
                             + response.versionMismatch().getMessage()));
         } else {
@@ -189,24 +190,24 @@ final class SourceConnections implements AutoCloseable {
         }
     }
 
-    MirrorException unreachable(Node node, AuthenticationException refusal) {
+    RefusedException unreachable(Node node, AuthenticationException refusal) {
         if (refusal != null) {
-            return MirrorException.ofSource(
+            return MirrorFailures.ofSource(
                     "signing in at " + address(node) + " failed: " + properties.whyRefused(refusal));
         }
         String advice = node.id() < 0
                 ? "It must speak Kafka's protocol, and " + properties.adviceOnProtocol()
                 : "The source advertises this address for its broker " + node.id()
                         + ". If that broker runs, check its advertised.listeners";
-        return MirrorException.ofSource(address(node) + " cannot be reached, or has closed the connection. " + advice);
+        return MirrorFailures.ofSource(address(node) + " cannot be reached, or has closed the connection. " + advice);
     }
 
     private static String address(Node node) {
         return AddressText.of(TopicRules.abbreviate(node.host()), node.port());
     }
 
-    private static MirrorException closed() {
-        return MirrorException.ofSource("the connection to the source was closed");
+    private static RefusedException closed() {
+        return MirrorFailures.ofSource("the connection to the source was closed");
     }
 
     void wakeUp() {

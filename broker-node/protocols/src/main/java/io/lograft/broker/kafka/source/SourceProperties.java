@@ -1,6 +1,6 @@
 package io.lograft.broker.kafka.source;
 
-import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ final class SourceProperties {
     private final Mirror.Source source;
     private final Map<String, String> settings;
 
-    /** Throws {@link MirrorException} unless the file may be used for this address. */
+    /** Throws {@link RefusedException} unless the file may be used for this address. */
     SourceProperties(Mirror.Source source, Map<String, String> settings) {
         this.source = source;
         this.settings = settings;
@@ -54,8 +54,8 @@ final class SourceProperties {
         return addresses(servers).containsAll(addresses(source.address()));
     }
 
-    static MirrorException notListed(Mirror.Source source, String key) {
-        return new MirrorException(
+    static RefusedException notListed(Mirror.Source source, String key) {
+        return new RefusedException(
                 ErrorCode.INVALID_CONFIG,
                 source.configFile() + " is used only for the addresses in its " + key + ", so that its"
                         + " credentials go nowhere else. Add " + source.address() + " there");
@@ -125,7 +125,7 @@ final class SourceProperties {
                 .toList();
     }
 
-    MirrorException unusable(Throwable failure) {
+    RefusedException unusable(Throwable failure) {
         String reason = describe(failure);
         if (settings.values().stream().anyMatch(value -> value.contains("software.amazon.msk"))) {
             reason = "Lograft does not include the library for MSK's IAM login. Sign in with SCRAM or a client"

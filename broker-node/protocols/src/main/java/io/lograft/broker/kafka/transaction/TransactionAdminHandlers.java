@@ -16,6 +16,7 @@ import io.lograft.broker.transaction.TransactionSearch;
 import io.lograft.broker.transaction.service.TransactionCoordination;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FutureErrors;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -85,7 +86,7 @@ public final class TransactionAdminHandlers {
 
     /** A client would ask again for ever if a listing that is too long got a retriable code. */
     private static short listingError(Call call, Throwable failure) {
-        return failure.getCause() instanceof IllegalArgumentException
+        return FutureErrors.unwrap(failure) instanceof IllegalArgumentException
                 ? Errors.INVALID_REQUEST.code()
                 : KafkaErrors.code(call.api(), ErrorCode.COORDINATOR_NOT_AVAILABLE);
     }

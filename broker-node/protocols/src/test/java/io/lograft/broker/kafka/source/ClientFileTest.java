@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
-import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.metadata.command.Mirror;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -83,7 +83,7 @@ final class ClientFileTest {
             """)
     void whatIsInTheWayIsNamedWithoutASecret(String lines, String reason) {
         assertThatThrownBy(() -> open(SASL + lines).close())
-                .isInstanceOf(MirrorException.class)
+                .isInstanceOf(RefusedException.class)
                 .hasMessageContaining(reason)
                 .hasMessageNotContaining("hunter2")
                 .hasNoCause();

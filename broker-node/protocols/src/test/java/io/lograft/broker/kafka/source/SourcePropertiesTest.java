@@ -3,7 +3,7 @@ package io.lograft.broker.kafka.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.metadata.command.Mirror;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +47,7 @@ class SourcePropertiesTest {
                 MODULE + rest);
 
         assertThatThrownBy(() -> new KafkaSourceCluster(SOURCE, file).close())
-                .isInstanceOf(MirrorException.class)
+                .isInstanceOf(RefusedException.class)
                 .hasMessageContaining("old.properties cannot be used")
                 .hasMessageNotContaining("hunter2")
                 .hasNoCause();

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.StoreException;
+import io.lograft.model.FutureErrors;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -180,7 +181,7 @@ public final class BackupSeries {
         long nowMs = context.loop().clock().nowMs();
         if (nowMs >= warnAtMs) {
             warnAtMs = nowMs + WARN_AGAIN_MS;
-            Throwable cause = StoreException.unwrap(failure);
+            Throwable cause = FutureErrors.unwrap(failure);
             LOG.warn(
                     "{} in {}: {}",
                     trouble,

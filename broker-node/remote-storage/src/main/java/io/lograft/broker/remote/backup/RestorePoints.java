@@ -12,6 +12,8 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FailedResult;
+import io.lograft.model.Failure;
 import io.lograft.model.InternalTopic;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +54,11 @@ public final class RestorePoints {
         record Late(PointObstacle obstacle) implements PointOutcome {}
 
         /** The caller may ask again. */
-        record Declined(ErrorCode code, String message) implements PointOutcome {}
+        record Declined(Failure failure) implements PointOutcome, FailedResult {
+            public Declined(ErrorCode code, String message) {
+                this(new Failure(code, message));
+            }
+        }
     }
 
     /**

@@ -2,6 +2,7 @@ package io.lograft.broker.remote.format;
 
 import io.lograft.broker.remote.store.StoreCalls;
 import io.lograft.broker.remote.store.StoreException;
+import io.lograft.model.FutureErrors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -59,7 +60,7 @@ public record NewestBackup<T>(Optional<T> content, long timeMs, List<String> not
                 .thenApply(content -> new NewestBackup<>(Optional.of(content), newest.timeMs(), List.<String>of()))
                 .exceptionallyCompose(failure -> StoreException.isLoss(failure)
                         ? newestReadable(store, versions.subList(0, versions.size() - 1), format)
-                                .thenApply(older -> older.inPlaceOf(StoreException.unwrap(failure)))
+                                .thenApply(older -> older.inPlaceOf(FutureErrors.unwrap(failure)))
                         : CompletableFuture.failedFuture(failure));
     }
 

@@ -1,6 +1,7 @@
 package io.lograft.broker.remote.inspect;
 
 import io.lograft.broker.remote.store.StoreException;
+import io.lograft.model.FutureErrors;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +21,7 @@ final class Awaited {
         try {
             return request.get(seconds, TimeUnit.SECONDS);
         } catch (ExecutionException failed) {
-            if (failed.getCause() instanceof StoreException cause) {
+            if (FutureErrors.unwrap(failed) instanceof StoreException cause) {
                 throw cause;
             }
             throw new IllegalStateException("a request to remote storage has failed unexpectedly", failed);

@@ -14,6 +14,7 @@ import io.lograft.broker.remote.store.StoreException;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.service.offset.RemoteTimes;
 import io.lograft.broker.service.read.ReadSource;
+import io.lograft.model.FutureErrors;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchRewriter;
 import java.io.IOException;
@@ -258,7 +259,7 @@ public final class RemoteReads implements ReadSource {
         private <T> CompletableFuture<T> logged(CompletableFuture<T> answer) {
             return answer.whenComplete((value, failure) -> {
                 if (failure != null) {
-                    loop.execute(() -> warn(partition.name(), StoreException.unwrap(failure)));
+                    loop.execute(() -> warn(partition.name(), FutureErrors.unwrap(failure)));
                 }
             });
         }

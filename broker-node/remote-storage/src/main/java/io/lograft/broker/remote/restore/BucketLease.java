@@ -12,6 +12,7 @@ import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
+import io.lograft.model.FutureErrors;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -127,7 +128,7 @@ public final class BucketLease {
                     if (failure != null) {
                         LOG.warn(
                                 "cannot renew this cluster's lease in remote storage: {}",
-                                StoreException.unwrap(failure).getMessage());
+                                FutureErrors.unwrap(failure).getMessage());
                     }
                 });
     }

@@ -134,14 +134,14 @@ record ClusterBackup(
     private static MetadataBackup checked(NewestBackup<MetadataBackup> newest, String clusterId) {
         MetadataBackup metadata = newest.content()
                 .orElseThrow(
-                        () -> new RestoreException("cluster " + clusterId + " has no readable backup of its metadata"
+                        () -> RestoreFailures.failed("cluster " + clusterId + " has no readable backup of its metadata"
                                 + newest.notes().stream()
                                         .findFirst()
                                         .map(why -> ": " + why)
                                         .orElse("")));
         String savedId = metadata.image().clusterId();
         if (!savedId.equals(clusterId)) {
-            throw new RestoreException("the backup below " + clusterId + "/ is that of cluster " + savedId
+            throw RestoreFailures.failed("the backup below " + clusterId + "/ is that of cluster " + savedId
                     + "; its keys must keep their names");
         }
         return metadata;

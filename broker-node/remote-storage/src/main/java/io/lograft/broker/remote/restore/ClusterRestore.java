@@ -3,12 +3,12 @@ package io.lograft.broker.remote.restore;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.lograft.access.AccessEntry;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.SchemasBackup;
 import io.lograft.broker.remote.restore.ClusterRestoreSteps.Offsets;
 import io.lograft.broker.remote.restore.ClusterRestoreSteps.Step;
-import io.lograft.broker.remote.store.StoreException;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
@@ -21,6 +21,7 @@ import io.lograft.model.Backoff;
 import io.lograft.model.BrokerId;
 import io.lograft.model.EpochStart;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FutureErrors;
 import io.lograft.proto.v1.RestoreClusterRequest;
 import io.lograft.proto.v1.RestoreClusterResponse;
 import java.nio.ByteBuffer;
@@ -49,7 +50,7 @@ public final class ClusterRestore {
         CompletableFuture<CommandReply> put(List<AccessEntry> entries);
     }
 
-    /** Adds the schemas of a backup to the registry. It may be repeated, and fails with a {@link RestoreException}. */
+    /** Adds the schemas of a backup to the registry. It may be repeated, and fails with a {@link RefusedException}. */
     public interface Schemas {
         /** The ids then jump so many times, which is 0 before metadata version 7. */
         CompletableFuture<Void> put(SchemasBackup backup, int jumpCount);
@@ -80,7 +81,7 @@ public final class ClusterRestore {
         this.offsets = offsets;
     }
 
-    /** Begins when the restores before it on this broker are over. See {@link RestoreException#of} for its failures. */
+    /** Begins when the restores before it on this broker are over. See {@link RestoreFailures#of} for its failures. */
     public CompletableFuture<RestoreClusterResponse> run(RestoreClusterRequest request, Access access) {
         return completedFuture(null).thenComposeAsync(nothing -> inTurn(request, access), context.loop());
     }
@@ -111,10 +112,10 @@ public final class ClusterRestore {
                         return report;
                     }
                     log(report);
-                    throw new RestoreException(
+                    throw RestoreFailures.failed(
                             "the cluster is restored, but has no backup of its own yet; run the command again before you"
                                     + " start clients, and read its warnings in the brokers' logs: "
-                                    + StoreException.unwrap(failure).getMessage(),
+                                    + FutureErrors.unwrap(failure).getMessage(),
                             failure);
                 });
     }
@@ -166,7 +167,7 @@ public final class ClusterRestore {
 
     private static void logOutcome(RestoreClusterResponse report, Throwable failure) {
         if (failure != null) {
-            RestoreException.of(failure)
+            RestoreFailures.of(failure)
                     .ifPresentOrElse(
                             refused ->
                                     LOG.warn("the restore of this cluster is not complete: {}", refused.getMessage()),
@@ -202,7 +203,7 @@ public final class ClusterRestore {
 
     private static void refuse(Optional<String> obstacle) {
         if (obstacle.isPresent()) {
-            throw new RestoreException(obstacle.get());
+            throw RestoreFailures.failed(obstacle.get());
         }
     }
 
@@ -328,13 +329,13 @@ public final class ClusterRestore {
         }
 
         /** Answers with the coordinator's refusal, if there is one. */
-        private CompletableFuture<Optional<RestoreException>> give(Offsets one) {
+        private CompletableFuture<Optional<RefusedException>> give(Offsets one) {
             return (one.isQueue()
                             ? offsets.start(one.name(), one.offsets())
                             : offsets.commit(one.name(), one.offsets()))
                     .handle((done, failure) -> Optional.ofNullable(failure)
                             .map(failed ->
-                                    RestoreException.of(failed).orElseThrow(() -> new CompletionException(failed))));
+                                    RestoreFailures.of(failed).orElseThrow(() -> new CompletionException(failed))));
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.lograft.broker.remote.restore;
 
 import io.lograft.access.AccessEntry;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.broker.remote.format.SchemasBackup;
 import io.lograft.metadata.codec.CommandParts;
@@ -253,7 +254,7 @@ final class ClusterRestoreSteps {
      * Throws if another attempt can succeed. Otherwise the name is only noted, because a restore that never ends would
      * keep the cluster from writing backups.
      */
-    void refused(Offsets offsets, RestoreException refusal) {
+    void refused(Offsets offsets, RefusedException refusal) {
         String trouble = "the offsets of " + (offsets.isQueue() ? "queue " : "group ")
                 + TopicRules.abbreviate(offsets.name()) + " are not restored: " + refusal.getMessage();
         boolean isForGood = switch (refusal.code()) {
@@ -261,7 +262,7 @@ final class ClusterRestoreSteps {
             default -> false;
         };
         if (!isForGood) {
-            throw new RestoreException(trouble, refusal);
+            throw RestoreFailures.failed(trouble, refusal);
         }
         notes.add(trouble);
     }

@@ -3,6 +3,7 @@ package io.lograft.broker.remote.restore;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.grpc.MethodDescriptor;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.queue.LetterPlace;
 import io.lograft.broker.queue.QueueCommand;
 import io.lograft.broker.queue.QueueReport;
@@ -63,9 +64,7 @@ public record OffsetDelivery(ShareGroups local, PeerCalls peers, RestoreContext 
                 .thenAccept(answer -> {
                     for (CommittedOffset result : answer.getResultsList()) {
                         if (result.hasFailure()) {
-                            throw new RestoreException(
-                                    ErrorCodes.fromProto(result.getFailure().getCode()),
-                                    result.getFailure().getMessage());
+                            throw new RefusedException(ErrorCodes.read(result.getFailure()));
                         }
                     }
                 });
@@ -99,7 +98,7 @@ public record OffsetDelivery(ShareGroups local, PeerCalls peers, RestoreContext 
         return answer.thenApplyAsync(
                 report -> {
                     if (report.error() != ErrorCode.NONE) {
-                        throw new RestoreException(report.error(), report.message());
+                        throw new RefusedException(report.error(), report.message());
                     }
                     return report;
                 },
@@ -118,7 +117,7 @@ public record OffsetDelivery(ShareGroups local, PeerCalls peers, RestoreContext 
     private static <R> R unlessFailed(R response, Throwable failure) {
         if (failure != null) {
             RemoteError error = GrpcErrors.of(failure);
-            throw new RestoreException(error.code(), error.message());
+            throw new RefusedException(error.failure());
         }
         return response;
     }
@@ -126,7 +125,7 @@ public record OffsetDelivery(ShareGroups local, PeerCalls peers, RestoreContext 
     private CompletableFuture<Void> patiently(Supplier<CompletableFuture<?>> attempt) {
         long deadlineMs = context.clock().nowMs() + PATIENCE_MS;
         return Turns.repeat(() -> attempt.get().thenApply(done -> false).exceptionallyCompose(failure -> {
-            boolean isPassing = RestoreException.of(failure)
+            boolean isPassing = RestoreFailures.of(failure)
                     .filter(refused -> refused.code().isRetriable())
                     .isPresent();
             return isPassing && context.clock().nowMs() < deadlineMs

@@ -1,5 +1,6 @@
 package io.lograft.broker.remote.restore;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.log.config.TierConfig;
 import io.lograft.broker.remote.format.RemoteKeys;
 import io.lograft.broker.remote.store.ObjectStore;
@@ -34,13 +35,13 @@ public record PointerRecovery(ClusterImage image, int movedCount, List<String> n
                         .anyMatch(topic -> TierConfig.of(topic.configs()).mode() == TierConfig.Mode.COPY);
     }
 
-    /** Blocks, and changes nothing in the store. Throws {@link RestoreException} if it cannot be read. */
+    /** Blocks, and changes nothing in the store. Throws {@link RefusedException} if it cannot be read. */
     public static PointerRecovery of(ClusterImage old, BucketReader bucket) {
-        if (isNeeded(old) && !RestoreException.await(bucket.hasKeys(old.clusterId() + "/"))) {
-            throw new RestoreException(
+        if (isNeeded(old) && !RestoreFailures.await(bucket.hasKeys(old.clusterId() + "/"))) {
+            throw RestoreFailures.failed(
                     "remote storage has nothing of cluster " + old.clusterId() + "; check remote.storage.url");
         }
-        List<Optional<StoredLog>> logs = RestoreException.await(bucket.eachPartition(
+        List<Optional<StoredLog>> logs = RestoreFailures.await(bucket.eachPartition(
                 old.clusterId(),
                 (id, keys) -> StoredManifests.among(bucket, keys).thenApply(found -> checked(old, id, keys, found))));
         List<StoredLog> found = logs.stream().flatMap(Optional::stream).toList();
@@ -96,7 +97,7 @@ public record PointerRecovery(ClusterImage image, int movedCount, List<String> n
                 && !StoredManifests.ofKind(keys, RemoteKeys.OBJECT).isEmpty();
         boolean isAtStake = (known.hasManifest() || mayHaveUploaded) && !isPurging(old, id);
         if (found.chosen().isEmpty() && (isAtStake || found.unreadable().isPresent())) {
-            throw new RestoreException(found.unreadable().orElse(old.nameOf(id) + " has objects but no manifest")
+            throw RestoreFailures.failed(found.unreadable().orElse(old.nameOf(id) + " has objects but no manifest")
                     + "; to go on without this partition's records, move the keys below "
                     + RemoteKeys.ofPartition(old.clusterId(), id) + " away");
         }

@@ -1,5 +1,6 @@
 package io.lograft.broker.remote.restore;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.metadata.command.CommandReply;
@@ -49,7 +50,7 @@ public record RestoreContext(
         return answer.thenAcceptAsync(
                 reply -> {
                     if (!reply.isOk()) {
-                        throw new RestoreException(reply.error(), reply.message());
+                        throw new RefusedException(reply.error(), reply.message());
                     }
                 },
                 work);

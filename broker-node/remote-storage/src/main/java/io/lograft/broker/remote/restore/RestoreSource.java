@@ -42,11 +42,11 @@ record RestoreSource(Optional<String> ownUrl, BucketReader bucket) {
 
     private String theOnly(SortedMap<String, Long> backups, Optional<String> named) {
         if (backups.isEmpty()) {
-            throw new RestoreException(ownUrl.orElseThrow() + " has no backup of "
+            throw RestoreFailures.failed(ownUrl.orElseThrow() + " has no backup of "
                     + (named.isPresent() ? "another cluster with that id" : "another cluster"));
         }
         if (backups.size() > 1) {
-            throw new RestoreException(ownUrl.orElseThrow() + " has the backups of " + backups.size()
+            throw RestoreFailures.failed(ownUrl.orElseThrow() + " has the backups of " + backups.size()
                     + " clusters; add a slash and one of their ids to the URL: "
                     + backups.entrySet().stream()
                             .map(backup -> backup.getKey() + ", saved "
@@ -58,11 +58,11 @@ record RestoreSource(Optional<String> ownUrl, BucketReader bucket) {
 
     /** What follows the broker's own URL. */
     private Optional<String> namedIn(String url) {
-        String own = trimmed(ownUrl.orElseThrow(() -> new RestoreException(
+        String own = trimmed(ownUrl.orElseThrow(() -> RestoreFailures.failed(
                 "this broker has no remote.storage.url; start all brokers with the URL of the backup")));
         String asked = trimmed(url);
         if (!asked.equals(own) && !asked.startsWith(own + "/")) {
-            throw new RestoreException("the URL must be this cluster's remote.storage.url, " + own
+            throw RestoreFailures.failed("the URL must be this cluster's remote.storage.url, " + own
                     + ", because the records stay where they are; start all brokers with the URL of the backup");
         }
         return asked.equals(own) ? Optional.empty() : Optional.of(asked.substring(own.length() + 1));

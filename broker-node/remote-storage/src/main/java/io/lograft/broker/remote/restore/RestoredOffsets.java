@@ -1,12 +1,13 @@
 package io.lograft.broker.remote.restore;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.remote.format.SavedOffset;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * Gives groups and queues their saved offsets. An offset that a group already has stays, so a call may be repeated.
- * A call fails with a {@link RestoreException}. Safe for use by several threads.
+ * A call fails with a {@link RefusedException}. Safe for use by several threads.
  */
 public interface RestoredOffsets {
     CompletableFuture<Void> commit(String group, List<SavedOffset> offsets);

@@ -7,6 +7,7 @@ import io.lograft.broker.remote.format.RemoteKeys;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.store.ObjectStore.Listed;
 import io.lograft.broker.remote.store.StoreException;
+import io.lograft.model.FutureErrors;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -77,8 +78,7 @@ record StoredManifests(Optional<StoredLog> chosen, Optional<String> unreadable) 
                         : new StoredManifests(Optional.of(found), unreadable))
                 .exceptionallyCompose(failure -> StoreException.isLoss(failure)
                         ? completedFuture(new StoredManifests(
-                                chosen,
-                                Optional.of(StoreException.unwrap(failure).getMessage())))
+                                chosen, Optional.of(FutureErrors.unwrap(failure).getMessage())))
                         : CompletableFuture.failedFuture(failure));
     }
 

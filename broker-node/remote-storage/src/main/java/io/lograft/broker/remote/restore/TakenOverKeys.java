@@ -56,7 +56,7 @@ public final class TakenOverKeys {
             sweepAtMs = Long.MAX_VALUE;
             var unused = sweep().whenComplete((isDone, failure) -> {
                 if (failure != null) {
-                    RestoreException.of(failure)
+                    RestoreFailures.of(failure)
                             .ifPresentOrElse(
                                     failed -> LOG.warn(
                                             "cannot delete the objects that were taken over yet: {}",

@@ -1,5 +1,6 @@
 package io.lograft.broker.remote.restore;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.remote.legacy.LostOutput;
 import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.metadata.command.Feature;
@@ -31,7 +32,7 @@ public record TopicRestore(RestoreContext context) {
     private static final long WRITERS_WAIT_MS = 3_000;
 
     /**
-     * Completes when the topic exists. With an id, the call may be repeated. See {@link RestoreException#of} for its
+     * Completes when the topic exists. With an id, the call may be repeated. See {@link RestoreFailures#of} for its
      * failures.
      *
      * @param newName empty for the name that it had
@@ -76,7 +77,8 @@ public record TopicRestore(RestoreContext context) {
     private CompletableFuture<RestoreTopicResponse> report(TopicId id, String name, ClusterImage before) {
         ClusterImage image = context.image().get();
         TopicImage topic = image.topic(id)
-                .orElseThrow(() -> new RestoreException("topic " + name + " was restored, and has been deleted again"));
+                .orElseThrow(
+                        () -> RestoreFailures.failed("topic " + name + " was restored, and has been deleted again"));
         RestoreTopicResponse.Builder report = RestoreTopicResponse.newBuilder()
                 .setTopic(RestoreReport.ofTopic(
                                 RestoreRules.shapeOf(topic), image.remote().logs(id))
@@ -89,7 +91,7 @@ public record TopicRestore(RestoreContext context) {
         context.loop()
                 .schedule(
                         WRITERS_WAIT_MS, () -> writers.complete(LostOutput.unknown("remote storage does not answer")));
-        return writers.exceptionally(failure -> LostOutput.unknown(RestoreException.of(failure)
+        return writers.exceptionally(failure -> LostOutput.unknown(RestoreFailures.of(failure)
                         .orElseThrow(() -> new CompletionException(failure))
                         .getMessage()))
                 .thenApply(found -> report.mergeFrom(found).build());
@@ -103,10 +105,10 @@ public record TopicRestore(RestoreContext context) {
                 .toList();
         if (named.isEmpty()) {
             throw image.topic(name).isPresent() && id.isEmpty()
-                    ? new RestoreException(
+                    ? new RefusedException(
                             ErrorCode.TOPIC_ALREADY_EXISTS,
                             "topic " + name + " exists, and no deleted topic has its name")
-                    : new RestoreException(
+                    : new RefusedException(
                             ErrorCode.UNKNOWN_TOPIC,
                             "no deleted topic has the name '" + TopicRules.abbreviate(name) + "'"
                                     + id.map(wanted -> " and the id " + wanted).orElse("")
@@ -115,7 +117,7 @@ public record TopicRestore(RestoreContext context) {
         List<DeletedTopicRecord> kept =
                 named.stream().filter(deleted -> !deleted.isPurging()).toList();
         if (kept.size() > 1) {
-            throw new RestoreException(kept.size() + " deleted topics have the name " + name
+            throw RestoreFailures.failed(kept.size() + " deleted topics have the name " + name
                     + "; choose one by its id: "
                     + kept.stream()
                             .map(deleted -> deleted.topic().id() + ", deleted "

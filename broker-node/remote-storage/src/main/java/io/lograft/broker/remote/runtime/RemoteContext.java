@@ -9,6 +9,7 @@ import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.FutureErrors;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
@@ -58,7 +59,7 @@ public record RemoteContext(
     /** Takes an answer on the loop. The failure is null after a success; any but the store's is a bug. */
     <T> void when(CompletableFuture<T> answer, BiConsumer<T, StoreException> step) {
         answer.whenComplete((value, failure) -> loop.execute(() -> {
-            Throwable cause = StoreException.unwrap(failure);
+            Throwable cause = FutureErrors.unwrap(failure);
             if (cause != null && !(cause instanceof StoreException)) {
                 throw new IllegalStateException("a step in remote storage has failed unexpectedly", cause);
             }

@@ -7,6 +7,7 @@ import io.lograft.broker.remote.format.ObjectDraft;
 import io.lograft.broker.remote.store.BytePace;
 import io.lograft.broker.remote.store.StoreException;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.model.FutureErrors;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -81,7 +82,7 @@ public final class Uploads {
                         LOG.error(
                                 "{}: {}; uploads continue",
                                 request.partition().name(),
-                                StoreException.unwrap(failure).getMessage());
+                                FutureErrors.unwrap(failure).getMessage());
                         return CompletableFuture.completedFuture(List.of());
                     }
                     return CompletableFuture.failedFuture(failure);

@@ -1,6 +1,7 @@
 package io.lograft.broker.remote.s3;
 
 import io.lograft.broker.remote.store.S3Access;
+import io.lograft.broker.remote.store.S3SettingNames;
 import java.net.URI;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -19,7 +20,8 @@ record BucketAddress(
         Optional<URI> endpoint,
         String region,
         String credentials,
-        boolean isVirtualHosted) {
+        boolean isVirtualHosted,
+        S3SettingNames names) {
     /** Stores that have no regions expect this one in signatures. */
     private static final String USUAL_REGION = "us-east-1";
 
@@ -37,7 +39,8 @@ record BucketAddress(
                 access.endpoint().map(URI::create),
                 access.region().orElse(USUAL_REGION),
                 access.credentials().orElseThrow(),
-                access.isVirtualHosted());
+                access.isVirtualHosted(),
+                access.names());
     }
 
     @Override

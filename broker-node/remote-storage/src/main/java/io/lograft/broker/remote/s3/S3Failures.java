@@ -19,7 +19,6 @@ import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 
 /** Says in one line why a call failed, and which setting to look at. */
 final class S3Failures {
-    static final String NOT_S3 = "the answer is not one of S3; check remote.storage.endpoint";
 
     private static final int QUOTE_LENGTH_MAX = 500;
     private static final int CAUSES_MAX = 20;
@@ -31,15 +30,22 @@ final class S3Failures {
     static String explain(RuntimeException failure, BucketAddress bucket, String permission, AwsCredentials used) {
         String reason = failure instanceof AwsServiceException refusal && refusal.awsErrorDetails() != null
                 ? refused(refusal, bucket, permission)
-                : unanswered(failure, settingOfHost(bucket));
+                : unanswered(failure, bucket);
         return oneLine(without(used, reason));
+    }
+
+    /** Explains a response that no S3 store would send. */
+    static String notS3(BucketAddress bucket) {
+        return "the answer is not one of S3; check " + bucket.names().of("endpoint");
     }
 
     private static String settingOfHost(BucketAddress bucket) {
         if (bucket.endpoint().isEmpty()) {
-            return "region";
+            return bucket.names().of("region");
         }
-        return bucket.isVirtualHosted() ? "endpoint and remote.storage.addressing" : "endpoint";
+        return bucket.isVirtualHosted()
+                ? bucket.names().of("endpoint") + " and " + bucket.names().of("addressing")
+                : bucket.names().of("endpoint");
     }
 
     private static String refused(AwsServiceException refusal, BucketAddress bucket, String permission) {
@@ -48,35 +54,38 @@ final class S3Failures {
                 .flatMap(response -> response.firstMatchingHeader("x-amz-bucket-region"));
         boolean isMisdirected = refusal.statusCode() <= 400;
         if (isMisdirected && region.isPresent() && !region.get().equals(bucket.region())) {
-            return "the bucket is in " + region.get() + ", but remote.storage.region is " + bucket.region();
+            return "the bucket is in " + region.get() + ", but "
+                    + bucket.names().of("region") + " is " + bucket.region();
         }
-        String source = "remote.storage.credentials=" + bucket.credentials();
+        String source = bucket.names().of("credentials") + "=" + bucket.credentials();
         String answer = details.errorCode() + ": " + Objects.requireNonNullElse(details.errorMessage(), "no details");
         return switch (details.errorCode()) {
             case null ->
                 "HTTP status " + refusal.statusCode()
-                        + (refusal.statusCode() < SERVER_ERRORS_FROM ? ": " + NOT_S3 : "");
+                        + (refusal.statusCode() < SERVER_ERRORS_FROM ? ": " + notS3(bucket) : "");
             case "NoSuchBucket" ->
-                "the bucket " + bucket.name() + " does not exist; create it, or fix remote.storage.url";
+                "the bucket " + bucket.name() + " does not exist; create it, or fix "
+                        + bucket.names().url();
             case "InvalidAccessKeyId" -> "the store does not know the access key from " + source;
             case "SignatureDoesNotMatch" -> "the secret key from " + source + " is wrong";
             case "ExpiredToken", "InvalidToken" -> "the session token from " + source + " has expired or is wrong";
             case "AccessDenied" ->
                 "the key from " + source + " needs the permission " + permission + " (" + answer + ")";
             case "SecondLevelDomainForbidden", "PathStyleDomainForbidden" ->
-                "the store wants the bucket in the host name; set remote.storage.addressing=virtual";
+                "the store wants the bucket in the host name; set "
+                        + bucket.names().of("addressing") + "=virtual";
             case "RequestTimeTooSkewed" -> "the clocks of this broker and of the store differ too much";
             case "AuthorizationHeaderMalformed",
                     "IllegalLocationConstraintException",
                     "InvalidRegion",
                     "PermanentRedirect" ->
-                "check remote.storage.region, which is " + bucket.region() + " (" + answer + ")";
+                "check " + bucket.names().of("region") + ", which is " + bucket.region() + " (" + answer + ")";
             default -> "HTTP status " + refusal.statusCode() + ", " + answer;
         };
     }
 
-    private static String unanswered(RuntimeException failure, String setting) {
-        String advice = "check remote.storage." + setting;
+    private static String unanswered(RuntimeException failure, BucketAddress bucket) {
+        String advice = "check " + settingOfHost(bucket);
         if (has(failure, ApiCallTimeoutException.class)) {
             return "the call took too long, and was given up";
         } else if (has(failure, SocketTimeoutException.class)) {
@@ -91,7 +100,7 @@ final class S3Failures {
         } else if (has(failure, SSLException.class)) {
             return "TLS failed: " + innermost(failure) + "; " + advice;
         }
-        return has(failure, XMLStreamException.class) ? NOT_S3 : innermost(failure);
+        return has(failure, XMLStreamException.class) ? notS3(bucket) : innermost(failure);
     }
 
     /** Why a source of credentials has none. */
@@ -99,7 +108,8 @@ final class S3Failures {
         String reason = has(failure, IOException.class)
                 ? failure.getMessage() + " (" + innermost(failure) + ")"
                 : failure.getMessage();
-        return oneLine("no credentials from remote.storage.credentials=" + bucket.credentials() + ": " + reason);
+        return oneLine(
+                "no credentials from " + bucket.names().of("credentials") + "=" + bucket.credentials() + ": " + reason);
     }
 
     private static boolean has(Throwable failure, Class<? extends Throwable> kind) {

@@ -119,7 +119,7 @@ public final class S3Store implements ObjectStore {
         });
         // A web server that answers 200 to everything has stored nothing, and the broker would delete its own copy.
         if (stored.isPresent() && stored.get().eTag() == null) {
-            throw unavailable(Action.WRITE, key, S3Failures.NOT_S3);
+            throw unavailable(Action.WRITE, key, S3Failures.notS3(bucket));
         }
         return stored.isPresent();
     }
@@ -199,7 +199,7 @@ public final class S3Store implements ObjectStore {
                             request.overrideConfiguration(options).build()));
             // Callers delete what is listed, so a proxy that drops the prefix would cost other topics their objects.
             if (page.isTruncated() == null || !page.contents().stream().allMatch(object -> isIn(folder, object))) {
-                throw unavailable(Action.LIST, subject, S3Failures.NOT_S3);
+                throw unavailable(Action.LIST, subject, S3Failures.notS3(bucket));
             }
             List<Listed> found = objectsOf(page);
             if (!found.isEmpty() || !page.isTruncated()) {

@@ -14,13 +14,15 @@ import java.util.Optional;
  * @param credentials where the keys come from, never the keys themselves
  * @param isVirtualHosted whether requests to the endpoint name the bucket in the host name, and not in the path
  * @param proxy empty to connect directly
+ * @param names what error messages call these settings
  */
 public record S3Access(
         Optional<String> endpoint,
         Optional<String> region,
         Optional<String> credentials,
         boolean isVirtualHosted,
-        Optional<String> proxy) {
+        Optional<String> proxy,
+        S3SettingNames names) {
     public static final String SCHEME = "s3://";
     public static final S3Access NONE = new S3Access(Optional.empty(), Optional.empty(), Optional.empty());
 
@@ -29,25 +31,39 @@ public record S3Access(
         this(endpoint, region, credentials, false, Optional.empty());
     }
 
+    /** Creates an access whose error messages name a broker's settings. */
+    public S3Access(
+            Optional<String> endpoint,
+            Optional<String> region,
+            Optional<String> credentials,
+            boolean isVirtualHosted,
+            Optional<String> proxy) {
+        this(endpoint, region, credentials, isVirtualHosted, proxy, S3SettingNames.BROKER);
+    }
+
+    public S3Access withNames(S3SettingNames other) {
+        return new S3Access(endpoint, region, credentials, isVirtualHosted, proxy, other);
+    }
+
     /** Why the store at this URL cannot be opened, in one line. It repeats no value, as a wrong one may be a secret. */
     public Optional<String> faultWith(String url) {
-        return fault(RemoteSettingTable.REMOTE_URL, Optional.of(url))
-                .or(() -> fault(RemoteSettingTable.REMOTE_ENDPOINT, endpoint))
+        return fault(names.url(), RemoteSettingTable.REMOTE_URL, Optional.of(url))
+                .or(() -> fault(names.of("endpoint"), RemoteSettingTable.REMOTE_ENDPOINT, endpoint))
                 .or(() ->
-                        endpoint.filter(S3Access::hasNoHost).map(wrong -> "remote.storage.endpoint has no valid host"))
-                .or(() -> fault(RemoteSettingTable.REMOTE_PROXY, proxy))
-                .or(() -> proxy.filter(S3Access::hasNoHost).map(wrong -> "remote.storage.proxy has no valid host"))
-                .or(() -> fault(RemoteSettingTable.REMOTE_REGION, region))
-                .or(() -> fault(RemoteSettingTable.REMOTE_CREDENTIALS, credentials))
+                        endpoint.filter(S3Access::hasNoHost).map(wrong -> names.of("endpoint") + " has no valid host"))
+                .or(() -> fault(names.of("proxy"), RemoteSettingTable.REMOTE_PROXY, proxy))
+                .or(() -> proxy.filter(S3Access::hasNoHost).map(wrong -> names.of("proxy") + " has no valid host"))
+                .or(() -> fault(names.of("region"), RemoteSettingTable.REMOTE_REGION, region))
+                .or(() -> fault(names.of("credentials"), RemoteSettingTable.REMOTE_CREDENTIALS, credentials))
                 .or(() -> url.startsWith(SCHEME) ? missingFor(url) : Optional.empty());
     }
 
-    private static Optional<String> fault(Setting<String> setting, Optional<String> value) {
+    private static Optional<String> fault(String name, Setting<String> setting, Optional<String> value) {
         try {
             value.ifPresent(setting::read);
             return Optional.empty();
         } catch (IllegalArgumentException refused) {
-            return Optional.of(setting.key() + " must be " + setting.allowed());
+            return Optional.of(name + " must be " + setting.allowed());
         }
     }
 
@@ -62,11 +78,11 @@ public record S3Access(
     private Optional<String> missingFor(String url) {
         if (credentials.isEmpty()) {
             return Optional.of(
-                    url + " needs remote.storage.credentials: " + RemoteSettingTable.REMOTE_CREDENTIALS.allowed());
+                    url + " needs " + names.of("credentials") + ": " + RemoteSettingTable.REMOTE_CREDENTIALS.allowed());
         }
         if (endpoint.isEmpty() && region.isEmpty()) {
-            return Optional.of(
-                    url + " needs remote.storage.region for Amazon S3, or remote.storage.endpoint for another store");
+            return Optional.of(url + " needs " + names.of("region") + " for Amazon S3, or " + names.of("endpoint")
+                    + " for another store");
         }
         return Optional.empty();
     }

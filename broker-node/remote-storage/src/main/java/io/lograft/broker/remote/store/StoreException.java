@@ -1,6 +1,6 @@
 package io.lograft.broker.remote.store;
 
-import java.util.concurrent.CompletionException;
+import io.lograft.model.FutureErrors;
 
 /**
  * Remote storage has failed, or holds something else than expected. It is no {@code IOException}, because that would
@@ -45,11 +45,6 @@ public final class StoreException extends Exception {
 
     /** True if a future has failed because an object is missing or damaged, which no retry changes. */
     public static boolean isLoss(Throwable failure) {
-        return unwrap(failure) instanceof StoreException failed && failed.kind != Kind.UNAVAILABLE;
-    }
-
-    /** The failure of a future without its wrapper. */
-    public static Throwable unwrap(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        return FutureErrors.unwrap(failure) instanceof StoreException failed && failed.kind != Kind.UNAVAILABLE;
     }
 }

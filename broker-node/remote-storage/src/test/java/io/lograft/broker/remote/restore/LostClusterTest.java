@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.access.BlockedUser;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.backup.Backups;
@@ -112,7 +113,7 @@ final class LostClusterTest {
             @Override
             public CompletableFuture<Void> commit(String group, List<SavedOffset> saved) {
                 if (refusals.containsKey(group)) {
-                    return CompletableFuture.failedFuture(new RestoreException(refusals.get(group), "it is refused"));
+                    return CompletableFuture.failedFuture(new RefusedException(refusals.get(group), "it is refused"));
                 }
                 offsets.put(group, saved.getFirst().offset());
                 return CompletableFuture.completedFuture(null);
@@ -127,7 +128,7 @@ final class LostClusterTest {
                 RestoreRig.context(second), Optional.of(URL), cleanup, coordinators, (saved, jumpCount) -> {
                     if (refusals.containsKey("schemas")) {
                         return CompletableFuture.failedFuture(
-                                new RestoreException(refusals.get("schemas"), "an id is taken"));
+                                new RefusedException(refusals.get("schemas"), "an id is taken"));
                     }
                     schemas.add(saved);
                     return CompletableFuture.completedFuture(null);
@@ -670,7 +671,7 @@ final class LostClusterTest {
         second.store.refuses = call -> true;
 
         assertThatThrownBy(() -> run(from(URL)))
-                .isInstanceOf(RestoreException.class)
+                .isInstanceOf(RefusedException.class)
                 .hasMessageContaining("no answer");
         assertThat(second.store.calls).hasSize(PatientStore.ATTEMPTS);
     }

@@ -63,7 +63,7 @@ final class RestoreRig {
         return new RestoreContext(
                 broker::image,
                 command -> broker.dropsCommand.test(command)
-                        ? CompletableFuture.failedFuture(new RestoreException("the broker has died"))
+                        ? CompletableFuture.failedFuture(RestoreFailures.failed("the broker has died"))
                         : CompletableFuture.completedFuture(broker.submit(command)),
                 BucketReader.patient(calls(broker), RestoreContext.pauses(broker.loop(), Runnable::run)),
                 broker.loop(),
@@ -77,7 +77,7 @@ final class RestoreRig {
             broker.pass(100);
         }
         assertThat(restore).isDone();
-        return RestoreException.await(restore);
+        return RestoreFailures.await(restore);
     }
 
     static BackupContext backupContext(TieredBroker broker) {

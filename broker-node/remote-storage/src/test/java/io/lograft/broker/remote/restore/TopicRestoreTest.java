@@ -6,6 +6,7 @@ import static io.lograft.broker.remote.restore.RestoreRig.upload;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.store.StoreCalls;
 import io.lograft.broker.remote.store.ThreadedStoreCalls;
@@ -58,7 +59,7 @@ final class TopicRestoreTest {
         assertThatThrownBy(() -> restore(id))
                 .hasMessageContaining(why)
                 .isInstanceOfSatisfying(
-                        RestoreException.class,
+                        RefusedException.class,
                         refused -> assertThat(refused.code()).isEqualTo(code));
     }
 

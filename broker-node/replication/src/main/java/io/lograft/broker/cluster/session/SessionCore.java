@@ -159,7 +159,7 @@ public final class SessionCore {
         switch (failed.code()) {
             case DUPLICATE_BROKER_ID, CLUSTER_ID_MISMATCH, STALE_BROKER_EPOCH -> {
                 end(failed.code().name(), effects);
-                effects.add(new SessionEffect.Refused(failed.code(), failed.message()));
+                effects.add(new SessionEffect.Refused(failed.failure()));
             }
             default -> dropStream(failed.code() + ": " + failed.message(), effects);
         }

@@ -2,6 +2,8 @@ package io.lograft.broker.cluster.session;
 
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FailedResult;
+import io.lograft.model.Failure;
 import java.util.List;
 
 /** An output of {@link SessionCore}. */
@@ -48,7 +50,11 @@ public sealed interface SessionEffect {
     record Disconnected() implements ToBroker {}
 
     /** The broker must stop. */
-    record Refused(ErrorCode code, String message) implements ToBroker {}
+    record Refused(Failure failure) implements ToBroker, FailedResult {
+        public Refused(ErrorCode code, String message) {
+            this(new Failure(code, message));
+        }
+    }
 
     /** The broker leads nothing that another could lead. */
     record Drained() implements ToBroker {}

@@ -4,6 +4,8 @@ import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FailedResult;
+import io.lograft.model.Failure;
 import java.util.List;
 
 /** An input of {@link SessionCore}. */
@@ -27,7 +29,11 @@ public sealed interface SessionEvent {
     record ImageChanged(ClusterImage image) implements SessionEvent {}
 
     /** The stream has ended, or has brought a message that makes no sense. */
-    record StreamFailed(ErrorCode code, String message) implements SessionEvent {}
+    record StreamFailed(Failure failure) implements SessionEvent, FailedResult {
+        public StreamFailed(ErrorCode code, String message) {
+            this(new Failure(code, message));
+        }
+    }
 
     /** The heartbeat interval has passed. */
     record HeartbeatDue() implements SessionEvent {}

@@ -12,6 +12,7 @@ import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.model.Backoff;
+import io.lograft.model.FutureErrors;
 import io.lograft.model.PartitionId;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
@@ -207,7 +208,7 @@ public final class Compactor implements AutoCloseable {
             } catch (TimeoutException notYet) {
                 LOG.trace("a partition's loop is slow to respond");
             } catch (ExecutionException failed) {
-                if (failed.getCause() instanceof IOException cause) {
+                if (FutureErrors.unwrap(failed) instanceof IOException cause) {
                     throw cause;
                 }
                 throw new IllegalStateException("a partition's loop failed", failed);

@@ -1,5 +1,6 @@
 package io.lograft.broker.replica.runtime;
 
+import io.lograft.model.FutureErrors;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -41,7 +42,7 @@ public final class GuardedReads {
         try {
             return Optional.of(result.get(patienceNs, TimeUnit.NANOSECONDS));
         } catch (ExecutionException failed) {
-            throw (IOException) failed.getCause();
+            throw (IOException) FutureErrors.unwrap(failed);
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
             return giveUp(result, givenUp);

@@ -133,7 +133,7 @@ final class LogEffects {
                     }
                     yield null;
                 }
-                case AppendResult.Refused refused -> new ReplicaEvent.AppendFailed(refused.error(), refused.message());
+                case AppendResult.Refused refused -> new ReplicaEvent.AppendFailed(refused.failure());
             };
         } catch (DiskFullException full) {
             // The first of the batches may have found room.

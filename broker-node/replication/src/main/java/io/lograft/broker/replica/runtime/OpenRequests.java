@@ -5,6 +5,7 @@ import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -146,7 +147,11 @@ final class OpenRequests {
     }
 
     void refuse(ProduceWork work, ErrorCode code, String message) {
-        work.reply().complete(new ProduceOutcome.Refused(code, message), -1);
+        refuse(work, new Failure(code, message));
+    }
+
+    void refuse(ProduceWork work, Failure failure) {
+        work.reply().complete(new ProduceOutcome.Refused(failure), -1);
         partition.turns().touched(work.stream());
     }
 

@@ -19,6 +19,7 @@ import io.lograft.broker.validation.ProduceCheck;
 import io.lograft.broker.validation.WriteBan;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
@@ -303,7 +304,7 @@ public final class PartitionRuntime {
         return context.loop()
                 .tryExecute(
                         () -> {
-                            Optional<String> refusal = !isStopped && replica.isLeader()
+                            Optional<Failure> refusal = !isStopped && replica.isLeader()
                                     ? log.refusalOfProducer(
                                             work.header(),
                                             tenant,
@@ -312,7 +313,7 @@ public final class PartitionRuntime {
                                     : Optional.empty();
                             if (refusal.isPresent()) {
                                 countRefusal(ErrorCode.BUSY);
-                                requests.refuse(work, ErrorCode.BUSY, refusal.get());
+                                requests.refuse(work, refusal.get());
                             } else {
                                 requests.produce(work);
                             }

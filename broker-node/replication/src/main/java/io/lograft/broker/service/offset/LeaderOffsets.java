@@ -10,11 +10,11 @@ import io.lograft.broker.service.Leaderships;
 import io.lograft.broker.service.offset.OffsetFinding.Found;
 import io.lograft.broker.service.offset.OffsetFinding.Refused;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FutureErrors;
 import io.lograft.model.Isolation;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -148,7 +148,7 @@ public final class LeaderOffsets {
         }
         return search.apply(found).handle((older, failure) -> {
             if (failure != null) {
-                Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+                Throwable cause = FutureErrors.unwrap(failure);
                 return Refused.of(ErrorCode.REMOTE_STORAGE_UNAVAILABLE, partition.name() + ": " + cause.getMessage());
             }
             return older.map(record ->

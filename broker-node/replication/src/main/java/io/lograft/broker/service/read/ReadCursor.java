@@ -11,13 +11,13 @@ import io.lograft.broker.service.Leaderships;
 import io.lograft.broker.service.offset.OffsetFinding;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FutureErrors;
 import io.lograft.model.Isolation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -238,7 +238,7 @@ public final class ReadCursor implements AutoCloseable {
         if (failure == null) {
             phase = Phase.READING;
         } else {
-            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            Throwable cause = FutureErrors.unwrap(failure);
             isAtLostObject = source.isLoss(cause);
             refuse(ErrorCode.REMOTE_STORAGE_UNAVAILABLE, name() + ": " + cause.getMessage());
         }

@@ -2,7 +2,7 @@ package io.lograft.broker.schema.service;
 
 import io.lograft.broker.schema.registry.ParsedSchemas;
 import io.lograft.broker.schema.registry.RegistryFault;
-import java.util.concurrent.CompletionException;
+import io.lograft.model.FutureErrors;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
@@ -33,9 +33,7 @@ public record SchemaWork(ParsedSchemas parsed, Executor threads) {
             Thread.currentThread().interrupt();
             throw RegistryFault.TIMEOUT.because("the broker is stopping");
         } catch (ExecutionException failed) {
-            throw failed.getCause() instanceof RuntimeException cause
-                    ? cause
-                    : new CompletionException(failed.getCause());
+            throw FutureErrors.unchecked(failed);
         } finally {
             task.cancel(true);
         }

@@ -161,7 +161,7 @@ public final class LedSchemaLog extends SchemaLogServiceGrpc.SchemaLogServiceImp
         OffsetAppends.appendChecked(
                 partition, List.of(batch), new OffsetAppends.Terms(-1, COMMIT_MS_MAX), outcome::complete);
         if (outcome.join() instanceof OffsetAppends.Stopped(ProduceOutcome.Refused refused)) {
-            throw GrpcErrors.exception(refused.code(), refused.message());
+            throw GrpcErrors.exception(refused.failure());
         }
     }
 }

@@ -10,7 +10,8 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.Backoff;
 import io.lograft.model.BrokerId;
-import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
+import io.lograft.model.FutureErrors;
 import io.lograft.model.InternalTopic;
 import io.lograft.proto.v1.AppendSchemaLogRequest;
 import io.lograft.proto.v1.AwaitSchemaTurnRequest;
@@ -53,7 +54,7 @@ public record RoutedSchemaLog(
                 barrier.pass().join();
             } catch (CompletionException failed) {
                 throw RegistryFault.STORE.because("this broker cannot reach the controller: "
-                        + failed.getCause().getMessage());
+                        + FutureErrors.unwrap(failed).getMessage());
             }
         }
         if (topicIn(image.get()).isEmpty()) {
@@ -97,8 +98,9 @@ public record RoutedSchemaLog(
     private static BrokerId brokerOf(Destination location) {
         return switch (location) {
             case Destination.Found(BrokerId broker) -> broker;
-            case Destination.Missing(ErrorCode code, String message) ->
-                throw (code.isRetriable() ? RegistryFault.STORE : RegistryFault.NOT_PERMITTED).because(message);
+            case Destination.Missing(Failure failure) ->
+                throw (failure.code().isRetriable() ? RegistryFault.STORE : RegistryFault.NOT_PERMITTED)
+                        .because(failure.message());
         };
     }
 }

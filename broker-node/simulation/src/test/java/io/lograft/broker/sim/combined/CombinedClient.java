@@ -1,7 +1,8 @@
 package io.lograft.broker.sim.combined;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.participant.TransactionalWrite;
-import io.lograft.broker.remote.restore.RestoreException;
+import io.lograft.broker.remote.restore.RestoreFailures;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.service.read.ReadStart;
 import io.lograft.broker.sim.SimClientLink;
@@ -92,7 +93,7 @@ final class CombinedClient {
                 await(process, outcome, answer);
             } else if (outcome.isCompletedExceptionally()) {
                 Throwable failure = outcome.exceptionNow();
-                RestoreException refusal = RestoreException.of(failure)
+                RefusedException refusal = RestoreFailures.of(failure)
                         .orElseThrow(() -> new IllegalStateException("an operator's call has failed", failure));
                 world.trace(() -> "the operator is told: " + refusal.getMessage());
                 answer.accept(Optional.empty());

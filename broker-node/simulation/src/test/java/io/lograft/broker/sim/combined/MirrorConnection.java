@@ -1,7 +1,7 @@
 package io.lograft.broker.sim.combined;
 
 import io.lograft.access.AccessEntry;
-import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.ModelSource;
 import io.lograft.broker.mirror.PartitionCopy;
 import io.lograft.broker.mirror.SourceAnswer;
@@ -49,7 +49,7 @@ final class MirrorConnection implements SourceCluster {
             boolean isLost = value.isEmpty() || (!cluster.isHealed() && world.chance(LOSS_CHANCE));
             arrived.add(() -> {
                 if (isLost) {
-                    answer.completeExceptionally(MirrorException.ofSource("the source does not answer"));
+                    answer.completeExceptionally(MirrorFailures.ofSource("the source does not answer"));
                 } else {
                     answer.complete(value.get());
                 }
@@ -93,7 +93,7 @@ final class MirrorConnection implements SourceCluster {
                 .exceptionally(failure -> answers(
                         reads,
                         read -> new SourceAnswer.Unavailable(
-                                MirrorException.of(failure).getMessage())));
+                                MirrorFailures.of(failure).getMessage())));
     }
 
     private static Map<TopicPartition, SourceAnswer> answers(List<Read> reads, Function<Read, SourceAnswer> answer) {
@@ -197,6 +197,6 @@ final class MirrorConnection implements SourceCluster {
     @Override
     public void close() {
         List.copyOf(open)
-                .forEach(answer -> answer.completeExceptionally(MirrorException.ofSource("the connection was closed")));
+                .forEach(answer -> answer.completeExceptionally(MirrorFailures.ofSource("the connection was closed")));
     }
 }

@@ -1,10 +1,10 @@
 package io.lograft.broker.sim.combined;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
-import io.lograft.broker.mirror.MirrorException;
 import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.broker.mirror.runtime.GrpcMirrorPeers;
 import io.lograft.broker.mirror.runtime.MirrorContext;
@@ -24,6 +24,7 @@ import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.ReportCopiesResponse;
 import java.time.Duration;
@@ -134,7 +135,7 @@ final class MirrorHost implements MirrorPeers {
         return atCoordinator(group, other -> other.broker.groups().handle(request, new CompletableFuture<>()))
                 .thenAccept(reply -> ((GroupReply.Committed) reply).results().forEach(result -> {
                     if (result.code() != ErrorCode.NONE) {
-                        throw new MirrorException(result.code(), result.message());
+                        throw new RefusedException(result.code(), result.message());
                     }
                 }));
     }
@@ -165,12 +166,11 @@ final class MirrorHost implements MirrorPeers {
                 .find(group)
                 .thenCompose(location -> switch (location) {
                     case Destination.Found(BrokerId id) -> call(id, request);
-                    case Destination.Missing(ErrorCode code, String message) ->
-                        throw new MirrorException(code, message);
+                    case Destination.Missing(Failure failure) -> throw new RefusedException(failure);
                 })
                 .thenApply(reply -> {
                     if (reply instanceof GroupReply.Refused refused) {
-                        throw new MirrorException(refused.code(), refused.message());
+                        throw new RefusedException(refused.code(), refused.message());
                     }
                     return reply;
                 });
@@ -185,7 +185,7 @@ final class MirrorHost implements MirrorPeers {
         var unused = thread.schedule(
                 ANSWER_MS,
                 () -> answer.completeExceptionally(
-                        new MirrorException(ErrorCode.UNAVAILABLE, "broker " + id + " does not answer")));
+                        new RefusedException(ErrorCode.UNAVAILABLE, "broker " + id + " does not answer")));
         return answer;
     }
 

@@ -1,7 +1,8 @@
 package io.lograft.broker.sim.combined;
 
 import io.grpc.BindableService;
-import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.world.Invariant;
@@ -117,13 +118,13 @@ final class Mirroring implements CombinedPart {
                     .changeOver(request)
                     .whenComplete((response, failure) -> cluster.after(0, () -> {
                         if (failure != null) {
-                            failed(number, MirrorException.of(failure).getMessage());
+                            failed(number, MirrorFailures.of(failure).getMessage());
                         } else if (number == commandCount) {
                             commandCount++;
                             ending = Optional.of(response);
                         }
                     }));
-        } catch (MirrorException refused) {
+        } catch (RefusedException refused) {
             failed(number, refused.getMessage());
         }
     }

@@ -2,11 +2,11 @@ package io.lograft.broker.sim.combined;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.app.remote.SchemaBackups;
 import io.lograft.broker.remote.backup.BackupContext;
 import io.lograft.broker.remote.backup.SchemaSeries;
 import io.lograft.broker.remote.format.SchemasBackup;
-import io.lograft.broker.remote.restore.RestoreException;
 import io.lograft.broker.schema.registry.ParsedSchemas;
 import io.lograft.broker.schema.registry.Registration;
 import io.lograft.broker.schema.registry.RegistryDecision;
@@ -15,7 +15,7 @@ import io.lograft.broker.schema.registry.SubjectName;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.broker.transport.Destination;
-import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.SchemaDefinition;
 import java.util.HashMap;
@@ -112,8 +112,8 @@ final class SchemaUsers implements CombinedPart {
     /** As in a broker, the first change creates the registry's topic. */
     CompletableFuture<Void> restore(CombinedCluster in, CombinedBroker broker, SchemasBackup saved, int jumpCount) {
         return broker.topic(InternalTopic.SCHEMAS).find("").thenAccept(leader -> {
-            if (leader instanceof Destination.Missing(ErrorCode code, String message)) {
-                throw new RestoreException(code, message);
+            if (leader instanceof Destination.Missing(Failure failure)) {
+                throw new RefusedException(failure);
             }
             SchemaBackups.restore(saved, jumpCount, rule -> change(in, rule));
         });

@@ -1,0 +1,41 @@
+package io.lograft.broker.remote.restore;
+
+import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.remote.store.StoreException;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
+import io.lograft.model.FutureErrors;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/** Creates the exceptions of a restore from remote storage. Each message is one line for the operator. */
+public final class RestoreFailures {
+    private RestoreFailures() {}
+
+    static RefusedException failed(String message) {
+        return new RefusedException(ErrorCode.RESTORE_FAILED, message);
+    }
+
+    static RefusedException failed(String message, Throwable cause) {
+        return new RefusedException(new Failure(ErrorCode.RESTORE_FAILED, message), cause);
+    }
+
+    /** Returns why a future failed, or empty if that is unexpected. A failure of the store is {@code RESTORE_FAILED}. */
+    public static Optional<RefusedException> of(Throwable thrown) {
+        return switch (FutureErrors.unwrap(thrown)) {
+            case RefusedException known -> Optional.of(known);
+            case StoreException store -> Optional.of(failed(store.getMessage(), store));
+            default -> Optional.empty();
+        };
+    }
+
+    /** Waits for a result, for callers that may block. */
+    public static <T> T await(CompletableFuture<T> result) {
+        try {
+            return result.join();
+        } catch (CompletionException failed) {
+            throw of(failed).orElseThrow(() -> failed);
+        }
+    }
+}
