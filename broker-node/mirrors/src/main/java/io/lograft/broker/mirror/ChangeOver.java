@@ -1,6 +1,7 @@
 package io.lograft.broker.mirror;
 
 import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.invariant.Check;
 import io.lograft.broker.mirror.ChangeOverEvent.Access;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Mirror;
@@ -187,6 +188,9 @@ public final class ChangeOver implements ChangeOverCore {
     }
 
     private ChangeOverEffect ask(Phase next, ClusterImage image) {
+        Check.that(
+                hasBegun || (next != Phase.FREEZE && next != Phase.COMPLETE),
+                "a change-over changes topics before it has stored a step");
         phase = next;
         isAnswerDue = true;
         SortedSet<String> names = new TreeSet<>(topics.keySet());
