@@ -3,11 +3,13 @@ package io.lograft.cli;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.lograft.metadata.command.Feature;
 import java.util.ServiceLoader;
 
 /** What the packages of the command line may use: {@code cli → broker-node → client → proto}. */
@@ -16,6 +18,7 @@ final class CliArchitectureTest {
     private static final String REPORT = "io.lograft.broker.report";
     private static final String SCHEMA = "io.lograft.broker..schema..";
     private static final String TEXT = "io.lograft.broker.text";
+    private static final DescribedPredicate<JavaClass> FEATURE = JavaClass.Predicates.equivalentTo(Feature.class);
 
     @ArchTest
     static final ArchRule NO_CLASS_IS_FOUND_BY_ITS_NAME = noClasses()
@@ -58,8 +61,7 @@ final class CliArchitectureTest {
                     "io.lograft.cli.topic",
                     "io.lograft.cli.transaction")
             .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage(
+            .onlyDependOnClassesThat(FEATURE.or(JavaClass.Predicates.resideInAnyPackage(
                     "io.lograft.cli..",
                     REPORT,
                     TEXT,
@@ -77,7 +79,7 @@ final class CliArchitectureTest {
                     "io.netty..", // To watch the process's own output.
                     "me.tongfei.progressbar",
                     "com.google.gson.stream",
-                    "java..");
+                    "java..")));
 
     /** Iceberg and its libraries belong to the module "tables". */
     @ArchTest
@@ -161,8 +163,7 @@ final class CliArchitectureTest {
             .that()
             .resideInAPackage("io.lograft.cli.migration")
             .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage(
+            .onlyDependOnClassesThat(FEATURE.or(JavaClass.Predicates.resideInAnyPackage(
                     "io.lograft.cli",
                     "io.lograft.cli.migration..",
                     REPORT,
@@ -172,7 +173,7 @@ final class CliArchitectureTest {
                     "io.lograft.model",
                     "io.lograft.record",
                     "picocli",
-                    "java..");
+                    "java..")));
 
     @ArchTest
     static final ArchRule THE_STEPS_OF_THE_CHART_USE_THE_PUBLIC_API = classes()

@@ -159,6 +159,10 @@ final class BrokerArchitectureTest {
             slices().matching(ROOT + "kafka.(*)").should().beFreeOfCycles();
 
     @ArchTest
+    static final ArchRule REMOTE_STORAGE_HAS_NO_CYCLES =
+            slices().matching(ROOT + "remote.(*)").should().beFreeOfCycles();
+
+    @ArchTest
     static final ArchRule THE_WIRING_HAS_NO_CYCLES =
             slices().matching(ROOT + "app.(*)").should().beFreeOfCycles();
 

@@ -182,14 +182,18 @@ public final class ClusterImage {
         return feature.isSupportedAt(metadataVersion());
     }
 
-    /** True for the broker that does the cluster's chores: of the healthiest live ones, that with the lowest id. */
-    public boolean isFirstLive(BrokerId broker) {
+    /** Returns true if this broker is the {@link #taskOwner}. */
+    public boolean isTaskOwner(BrokerId broker) {
+        return taskOwner().equals(Optional.of(broker));
+    }
+
+    /** Returns the broker that runs the cluster-wide tasks: of the healthiest live brokers, that with the lowest id. */
+    public Optional<BrokerId> taskOwner() {
         return replicaBrokers().stream()
                 .filter(BrokerImage::isLive)
                 .min(Comparator.comparing((BrokerImage live) -> live.fitness(DirectoryId.UNASSIGNED))
                         .thenComparing(BrokerImage::id))
-                .filter(first -> first.id().equals(broker))
-                .isPresent();
+                .map(BrokerImage::id);
     }
 
     /**

@@ -5,7 +5,7 @@ import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupStanding;
 import io.lograft.broker.queue.store.QueueStateShard;
-import io.lograft.broker.remote.backup.Backups;
+import io.lograft.broker.remote.backup.ShardOffsets;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.broker.remote.legacy.RemainingEnds;
@@ -31,9 +31,9 @@ public record CoordinatedOffsets(
         Supplier<CompletableFuture<List<Snapshot<GroupStanding>>>> groups,
         Supplier<CompletableFuture<List<Snapshot<QueueStateShard.Start>>>> queues,
         Supplier<ClusterImage> image)
-        implements Supplier<CompletableFuture<List<Backups.ShardOffsets>>> {
+        implements Supplier<CompletableFuture<List<ShardOffsets>>> {
     @Override
-    public CompletableFuture<List<Backups.ShardOffsets>> get() {
+    public CompletableFuture<List<ShardOffsets>> get() {
         return groups.get()
                 .thenCombine(
                         queues.get(),
@@ -43,7 +43,7 @@ public record CoordinatedOffsets(
                                 .toList());
     }
 
-    private Backups.ShardOffsets ofGroups(Snapshot<GroupStanding> shard) {
+    private ShardOffsets ofGroups(Snapshot<GroupStanding> shard) {
         ClusterImage now = image.get();
         List<SavedOffset> offsets = new ArrayList<>();
         Map<String, Set<TopicId>> outputs = new HashMap<>();
@@ -60,8 +60,7 @@ public record CoordinatedOffsets(
                 outputs.put(group.groupId(), group.outputs());
             }
         }
-        return new Backups.ShardOffsets(
-                BackupKeys.GROUPS, shard.partition(), shard.leaderEpoch(), offsets, outputs, pending);
+        return new ShardOffsets(BackupKeys.GROUPS, shard.partition(), shard.leaderEpoch(), offsets, outputs, pending);
     }
 
     /** A topic without uploads comes back empty, so no restore point has to wait for its offsets. */
@@ -71,7 +70,7 @@ public record CoordinatedOffsets(
                 .anyMatch(PointDraft::uploads);
     }
 
-    private Backups.ShardOffsets ofQueues(Snapshot<QueueStateShard.Start> shard) {
+    private ShardOffsets ofQueues(Snapshot<QueueStateShard.Start> shard) {
         ClusterImage now = image.get();
         List<SavedOffset> offsets = new ArrayList<>();
         Map<String, Set<TopicId>> outputs = new HashMap<>();
@@ -83,8 +82,7 @@ public record CoordinatedOffsets(
                     .flatMap(now::topic)
                     .ifPresent(letters -> outputs.put(start.queue(), Set.of(letters.id())));
         }
-        return new Backups.ShardOffsets(
-                BackupKeys.QUEUES, shard.partition(), shard.leaderEpoch(), offsets, outputs, Set.of());
+        return new ShardOffsets(BackupKeys.QUEUES, shard.partition(), shard.leaderEpoch(), offsets, outputs, Set.of());
     }
 
     /** A consumer may commit after a restore what it has read before. Only its epoch shows that, and no backup has it. */

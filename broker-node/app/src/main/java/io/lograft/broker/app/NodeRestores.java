@@ -44,7 +44,6 @@ record NodeRestores(
         ThreadSource threads,
         SchemaStore schemas) {
     private static final int BACKUP_THREADS = 2;
-    private static final long LOOK_MS = 5_000;
 
     /** Runs them if the broker has a store. */
     Backups startBackups(BrokerMetrics metrics) {
@@ -53,19 +52,25 @@ record NodeRestores(
         LeaderQuestions leaders = new LeaderQuestions(
                 shared.state(), new OffsetQueries(shared.replicas(), parts.facts(), shared.offsets()), parts.peers());
         BackupContext context = new BackupContext(
-                parts.config().brokerId(), parts.session()::image, remote.callsOn(writers), remote.loop(), writers);
+                parts.config().brokerId(),
+                parts.session()::image,
+                remote.callsOn(writers),
+                remote.loop(),
+                writers,
+                remote.tasks());
 
         // A read waits while the registry has no leader, and must not hold up the other backups.
         Executor reader = threads.workers("backup-schemas", 1);
         SchemaSeries<RegistryImage> registry = SchemaBackups.series(
                 context, schemas::image, () -> CompletableFuture.supplyAsync(schemas::current, reader));
+        ShardBackups legacy = new ShardBackups(
+                context,
+                coordinated(),
+                partitions -> CompletableFuture.supplyAsync(() -> leaders.highWatermarks(partitions), writers));
         Backups backups = new Backups(
                 context,
                 new RestorePoints.PointSources(parts.session()::barrier, new PointPeers(parts.peers())::ask, registry),
-                new ShardBackups(
-                        context,
-                        coordinated(),
-                        partitions -> CompletableFuture.supplyAsync(() -> leaders.highWatermarks(partitions), writers)),
+                legacy,
                 config.backupInterval().toMillis());
         register(backups.points(), metrics);
         metrics.register(
@@ -73,6 +78,7 @@ record NodeRestores(
                 () -> Math.max(backups.recency().overdueMs(), registry.overdueMs()) / 1_000.0);
         if (config.url().isPresent()) {
             backups.start();
+            legacy.start(config.backupInterval().toMillis());
             registry.start();
         }
         return backups;
@@ -124,8 +130,7 @@ record NodeRestores(
                         () -> SchemaBackups.restore(saved, jumpCount, schemas::change), work));
         if (config.url().isPresent()) {
             keepSweeping(context, config);
-            loop.scheduleEvery(
-                    LOOK_MS, () -> cluster.continueIfAbandoned(parts.config().brokerId()));
+            remote.tasks().start(cluster.continuation());
         }
         return new RestoreServiceApi(
                 new TopicRestore(context), cluster, new AccessChanges(parts.session()::submit), parts.topicCommands());
@@ -135,7 +140,6 @@ record NodeRestores(
     private void keepSweeping(RestoreContext context, RemoteConfig config) {
         long delayMs = Math.max(
                 config.deleteDelay().toMillis(), 2 * config.backupInterval().toMillis());
-        TakenOverKeys keys = new TakenOverKeys(context, parts.config().brokerId(), delayMs);
-        remote.loop().scheduleEvery(LOOK_MS, keys::sweepIfDue);
+        remote.tasks().start(new TakenOverKeys(context, delayMs));
     }
 }

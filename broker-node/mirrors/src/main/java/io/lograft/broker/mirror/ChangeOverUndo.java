@@ -86,7 +86,7 @@ public final class ChangeOverUndo implements ChangeOverCore {
         return progress.attempt()
                 .map(attempt -> new BrokerId(attempt.broker()))
                 .filter(owner -> owner.equals(self)
-                        || (image.broker(owner).filter(BrokerImage::isLive).isEmpty() && image.isFirstLive(self)))
+                        || (image.broker(owner).filter(BrokerImage::isLive).isEmpty() && image.isTaskOwner(self)))
                 .isPresent();
     }
 

@@ -2,6 +2,7 @@ package io.lograft.broker.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.ThreadSource;
@@ -201,7 +202,7 @@ public final class TieredBroker implements Clock {
                         SELF.epoch()),
                 new MetadataRecord.TopicRecord(ORDERS.topic(), "orders", 1, FlushMode.COMMIT, parse(settings), false),
                 ledIn(0)));
-        logs.start();
+        logs.start(newTaskRunner());
         settle();
     }
 
@@ -601,5 +602,9 @@ public final class TieredBroker implements Clock {
         for (int i = 1; i < objects.size(); i++) {
             assertThat(objects.get(i).baseOffset()).isEqualTo(objects.get(i - 1).nextOffset());
         }
+    }
+
+    public ClusterTaskRunner newTaskRunner() {
+        return new ClusterTaskRunner(SELF.id(), () -> image, loop, BrokerMetrics.NONE);
     }
 }

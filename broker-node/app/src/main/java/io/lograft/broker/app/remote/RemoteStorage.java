@@ -4,6 +4,7 @@ import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.member.ClusterMember;
 import io.lograft.broker.budget.MemoryUse;
 import io.lograft.broker.cluster.BrokerSession;
+import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.metrics.BrokerMetrics;
@@ -42,6 +43,7 @@ public final class RemoteStorage implements AutoCloseable {
     private final RemoteReads reads;
     private final BytePace downloadPace;
     private final EventLoop loop;
+    private final ClusterTaskRunner tasks;
     private final ThreadedStoreCalls.Counts counts = new ThreadedStoreCalls.Counts();
 
     /** Starts no thread but one loop until a topic uses the store. */
@@ -53,6 +55,7 @@ public final class RemoteStorage implements AutoCloseable {
                 config.storage().directories());
         store = new WatchedStore(ObjectStores.open(config.brokerId(), config.remote(), mount), member.clocks()::wallMs);
         loop = threads.loop("remote", member.clocks());
+        tasks = new ClusterTaskRunner(config.brokerId(), session::image, loop, metrics);
         StoreCalls uploads = unguardedCallsOn(threads.workers("upload", UPLOAD_THREADS));
         lease = new BucketLease(
                 session::registration,
@@ -88,9 +91,9 @@ public final class RemoteStorage implements AutoCloseable {
         register(metrics);
         metrics.register(
                 Metric.REMOTE_DELETED_TOPICS_WAITING, () -> session.image().sealedTopicCount());
-        logs.start();
+        logs.start(tasks);
         if (config.remote().url().isPresent()) {
-            lease.start(uploads);
+            tasks.start(lease.renewal(uploads));
         }
     }
 
@@ -138,6 +141,10 @@ public final class RemoteStorage implements AutoCloseable {
 
     public EventLoop loop() {
         return loop;
+    }
+
+    public ClusterTaskRunner tasks() {
+        return tasks;
     }
 
     public RemoteReads reads() {

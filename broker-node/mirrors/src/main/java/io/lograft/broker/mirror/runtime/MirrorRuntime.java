@@ -79,7 +79,7 @@ public final class MirrorRuntime implements AutoCloseable {
         if (isClosed || (image.mirrors().all().isEmpty() && fetchers.isEmpty())) {
             return;
         }
-        boolean isKeeper = image.isFirstLive(context.state().self());
+        boolean isKeeper = image.isTaskOwner(context.state().self());
         Set<Mirror> open = image.mirrors().all().stream()
                 .filter(mirror -> mirror.state() != Mirror.State.ENDED)
                 .map(Mirror::identity)

@@ -60,10 +60,8 @@ public final class BackupServiceApi extends BackupServiceGrpc.BackupServiceImplB
                     ErrorCode.INVALID_REQUEST, "the timeout must be from 1 ms to an hour, not " + timeoutMs + " ms");
         }
         ClusterImage image = parts.image().get();
-        BrokerId writer = image.brokers().keySet().stream()
-                .filter(image::isFirstLive)
-                .findFirst()
-                .orElseThrow(() -> GrpcErrors.exception(ErrorCode.UNAVAILABLE, "no broker is live"));
+        BrokerId writer =
+                image.taskOwner().orElseThrow(() -> GrpcErrors.exception(ErrorCode.UNAVAILABLE, "no broker is live"));
         if (!image.supports(Feature.RESTORE_POINTS)) {
             throw GrpcErrors.exception(
                     ErrorCode.UNSUPPORTED_VERSION,

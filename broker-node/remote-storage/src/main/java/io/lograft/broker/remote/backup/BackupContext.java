@@ -1,5 +1,6 @@
 package io.lograft.broker.remote.backup;
 
+import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.remote.store.StoreCalls;
 import io.lograft.metadata.image.ClusterImage;
@@ -12,6 +13,12 @@ import java.util.function.Supplier;
  *
  * @param loop owns all state of this package
  * @param encoders turn a backup into bytes, which takes a while for large metadata
+ * @param tasks runs on the same loop
  */
 public record BackupContext(
-        BrokerId self, Supplier<ClusterImage> image, StoreCalls store, EventLoop loop, Executor encoders) {}
+        BrokerId self,
+        Supplier<ClusterImage> image,
+        StoreCalls store,
+        EventLoop loop,
+        Executor encoders,
+        ClusterTaskRunner tasks) {}

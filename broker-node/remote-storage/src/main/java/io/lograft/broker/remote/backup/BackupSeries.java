@@ -2,9 +2,12 @@ package io.lograft.broker.remote.backup;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.lograft.broker.cluster.ClusterTask.RunResult;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.StoreException;
+import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.FutureErrors;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -45,6 +48,11 @@ public final class BackupSeries {
         this.keptCount = keptCount;
     }
 
+    /** Returns true if backups may be written. A half-restored cluster would only be a second, useless one to restore from. */
+    public static boolean isAllowedIn(ClusterImage image) {
+        return image.supports(Feature.REMOTE_STORAGE) && !image.remote().isBeingRestored();
+    }
+
     /** For how long a change has been known without being saved; 0 if there is none. */
     public long overdueMs() {
         return changedSinceMs == Long.MAX_VALUE ? 0 : context.loop().clock().nowMs() - changedSinceMs;
@@ -56,15 +64,17 @@ public final class BackupSeries {
     }
 
     /**
-     * Shows it the present content. The caller repeats this, and so retries what has failed.
+     * Saves the content if it has changed, unless a backup is in flight. The caller retries by calling this again.
      *
      * @param content only for comparisons. No first backup is written for an empty one
      * @param bytesAt encodes the backup of a time, on another thread
      */
-    public void offer(List<?> content, long order, LongFunction<byte[]> bytesAt) {
-        if (turn.isDone()) {
-            var unused = save(content, order, context.loop().clock().wallMs(), bytesAt);
+    public CompletableFuture<RunResult> offer(List<?> content, long order, LongFunction<byte[]> bytesAt) {
+        if (!turn.isDone()) {
+            return completedFuture(RunResult.UNFINISHED);
         }
+        return save(content, order, context.loop().clock().wallMs(), bytesAt)
+                .handle((done, logged) -> logged == null ? RunResult.DONE : RunResult.UNFINISHED);
     }
 
     /** As {@link #offer}, but it waits for its turn, and completes once the store has the content. */

@@ -1,42 +1,13 @@
 package io.lograft.broker.remote.backup;
 
-import io.lograft.broker.remote.format.BackupKeys;
-import io.lograft.broker.remote.format.SavedOffset;
-import io.lograft.broker.remote.legacy.ShardBackups;
-import io.lograft.broker.remote.point.PointDraft.PendingTransaction;
-import io.lograft.metadata.command.Feature;
-import io.lograft.metadata.image.ClusterImage;
-import io.lograft.model.TopicId;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.stream.LongStream;
 
 /**
- * This broker's share of the cluster's backups: the metadata and the restore points, if it is the first live broker.
+ * This broker's share of the cluster's backups: the metadata and the restore points, if it is the task owner.
  * Owned by: the context's loop, but for the public methods, which any thread may call.
  */
 public final class Backups {
     private static final long LOOK_MS = 2_000;
-
-    /**
-     * The offsets in one partition of an internal topic, which this broker leads in that epoch.
-     *
-     * @param outputs the topics that groups write to in their transactions, or queues their dead letters. Only
-     *     {@link ShardBackups} needs them
-     * @param pending the transactions whose offsets are not among {@code offsets} yet
-     */
-    public record ShardOffsets(
-            BackupKeys kind,
-            int partition,
-            int leaderEpoch,
-            List<SavedOffset> offsets,
-            Map<String, Set<TopicId>> outputs,
-            Set<PendingTransaction> pending) {
-        public ShardOffsets(BackupKeys kind, int partition, int leaderEpoch, List<SavedOffset> offsets) {
-            this(kind, partition, leaderEpoch, offsets, Map.of(), Set.of());
-        }
-    }
 
     /**
      * How recent the backups are that this broker is in charge of. A time is 0 if it has none of that kind.
@@ -46,30 +17,32 @@ public final class Backups {
     public record Recency(long metadataSavedMs, long offsetsSavedMs, long overdueMs) {}
 
     private final BackupContext context;
-    private final ShardBackups legacy;
+    private final BackupProgress legacy;
 
     private final MetadataSeries metadata;
     private final RestorePoints points;
-    private final long intervalMs;
 
     /** A restore that nobody finishes would keep the cluster from writing backups, so its time counts as overdue. */
     private long restoringSinceMs = Long.MAX_VALUE;
 
     private volatile Recency recency = new Recency(0, 0, 0);
 
-    public Backups(BackupContext context, RestorePoints.PointSources sources, ShardBackups legacy, long intervalMs) {
+    /**
+     * Creates the backups, which run from {@link #start} on.
+     *
+     * @param legacy the backups of offsets that a cluster writes until it supports restore points
+     */
+    public Backups(BackupContext context, RestorePoints.PointSources sources, BackupProgress legacy, long intervalMs) {
         this.context = context;
         this.legacy = legacy;
         this.metadata = new MetadataSeries(context);
         this.points = new RestorePoints(context, sources, metadata, intervalMs);
-        this.intervalMs = intervalMs;
     }
 
     /** Runs until the loop is closed. */
     public void start() {
         metadata.start();
-        points.start();
-        legacy.start(intervalMs);
+        context.tasks().start(points);
         context.loop().scheduleEvery(LOOK_MS, this::publishRecency);
     }
 
@@ -95,10 +68,5 @@ public final class Backups {
                 legacy.savedMs(),
                 LongStream.of(metadata.overdueMs(), legacy.overdueMs())
                         .reduce(isRestoring ? nowMs - restoringSinceMs : 0, Math::max));
-    }
-
-    /** Half a restore is no backup, and would only be a second cluster to choose from. */
-    public static boolean isWorthSaving(ClusterImage image) {
-        return image.supports(Feature.REMOTE_STORAGE) && !image.remote().isBeingRestored();
     }
 }

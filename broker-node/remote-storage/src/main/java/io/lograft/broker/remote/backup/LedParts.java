@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 /** Answers the writer of restore points for the partitions that this broker leads. Safe for use by several threads. */
 public record LedParts(
         Supplier<ClusterImage> image,
-        Supplier<CompletableFuture<List<Backups.ShardOffsets>>> coordinators,
+        Supplier<CompletableFuture<List<ShardOffsets>>> coordinators,
         LeaderOffsets offsets,
         PartitionRegistry replicas,
         RemoteLogs uploads) {
@@ -70,7 +70,7 @@ public record LedParts(
                                 .toList());
     }
 
-    private boolean isAskedFor(Backups.ShardOffsets shard, PartQuestion asked) {
+    private boolean isAskedFor(ShardOffsets shard, PartQuestion asked) {
         InternalTopic topic = shard.kind() == BackupKeys.GROUPS ? InternalTopic.OFFSETS : InternalTopic.QUEUES;
         return shard.partition() == asked.partition().partition()
                 && shard.leaderEpoch() == asked.leaderEpoch()

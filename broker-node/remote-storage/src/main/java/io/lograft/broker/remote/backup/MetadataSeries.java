@@ -1,5 +1,6 @@
 package io.lograft.broker.remote.backup;
 
+import io.lograft.broker.cluster.ClusterTask;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.store.StoreException;
 import io.lograft.metadata.image.ClusterImage;
@@ -11,9 +12,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 
-/** The backups of the metadata, which the first live broker writes. Owned by: the context's loop. */
-public final class MetadataSeries implements BackupPart {
-    private static final long LOOK_MS = 2_000;
+/** The backups of the metadata, which the task owner writes. Owned by: the context's loop. */
+public final class MetadataSeries implements BackupPart, ClusterTask {
+    private static final long TICK_MS = 2_000;
     private static final int KEPT = 10;
 
     private final BackupContext context;
@@ -29,7 +30,7 @@ public final class MetadataSeries implements BackupPart {
 
     /** Runs until the loop is closed. Any thread. */
     public void start() {
-        context.loop().scheduleEvery(LOOK_MS, this::look);
+        context.tasks().start(this);
     }
 
     long savedMs() {
@@ -40,18 +41,42 @@ public final class MetadataSeries implements BackupPart {
         return series == null ? 0 : series.overdueMs();
     }
 
-    private void look() {
-        ClusterImage image = context.image().get();
-        if (follow(image)) {
-            series.offer(digest, image.index(), encoder(image));
-        }
+    @Override
+    public String name() {
+        return "metadata_backup";
+    }
+
+    @Override
+    public Schedule schedule() {
+        return Schedule.everyTick(TICK_MS);
+    }
+
+    @Override
+    public boolean isEnabled(ClusterImage image) {
+        return BackupSeries.isAllowedIn(image);
+    }
+
+    @Override
+    public void onElected(ClusterImage image) {
+        series = new BackupSeries(context, BackupKeys.METADATA.prefix(image.clusterId()), KEPT);
+    }
+
+    @Override
+    public void onResigned() {
+        series = null;
+    }
+
+    @Override
+    public CompletableFuture<RunResult> run(ClusterImage image) {
+        return series.offer(digestOf(image), image.index(), encoder(image));
     }
 
     @Override
     public CompletableFuture<Void> save() {
         ClusterImage image = context.image().get();
-        return follow(image)
-                ? series.save(digest, image.index(), context.loop().clock().wallMs(), encoder(image))
+        return context.tasks().updateOwnership(this, image)
+                ? series.save(
+                        digestOf(image), image.index(), context.loop().clock().wallMs(), encoder(image))
                 : CompletableFuture.failedFuture(new IllegalStateException("this broker saves no metadata now"));
     }
 
@@ -60,20 +85,12 @@ public final class MetadataSeries implements BackupPart {
         Optional.ofNullable(series).ifPresent(BackupSeries::forget);
     }
 
-    /** False if this broker is not to save them. */
-    private boolean follow(ClusterImage image) {
-        if (!Backups.isWorthSaving(image) || !image.isFirstLive(context.self())) {
-            series = null;
-            return false;
-        }
-        if (series == null) {
-            series = new BackupSeries(context, BackupKeys.METADATA.prefix(image.clusterId()), KEPT);
-        }
+    private List<Object> digestOf(ClusterImage image) {
         if (image.index() != digestIndex) {
             digestIndex = image.index();
             digest = MetadataDigest.of(image);
         }
-        return true;
+        return digest;
     }
 
     private static LongFunction<byte[]> encoder(ClusterImage image) {

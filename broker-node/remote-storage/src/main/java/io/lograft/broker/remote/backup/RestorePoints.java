@@ -1,5 +1,6 @@
 package io.lograft.broker.remote.backup;
 
+import io.lograft.broker.cluster.ClusterTask;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.RestorePoint;
 import io.lograft.broker.remote.point.PointDraft;
@@ -26,12 +27,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the cluster's restore points while this is the first live broker, by carrying out one {@link PointDraft} after
- * the other. Owned by: the context's loop, but for the public methods, which any thread may call.
+ * Takes the cluster's restore points while this is the task owner, by carrying out one {@link PointDraft} after
+ * the other. Owned by: the context's loop, except for {@link #status} and {@link #takeNow}, which any thread may call.
  */
-public final class RestorePoints {
+public final class RestorePoints implements ClusterTask {
     private static final Logger LOG = LoggerFactory.getLogger(RestorePoints.class);
-    private static final long LOOK_MS = 500;
+    private static final long TICK_MS = 500;
     private static final long SLOW_MS = 2_000;
     private static final int KEPT = 3;
     private static final int CALLERS_MAX = 32;
@@ -107,10 +108,6 @@ public final class RestorePoints {
         this.intervalMs = intervalMs;
     }
 
-    void start() {
-        context.loop().scheduleEvery(LOOK_MS, this::look);
-    }
-
     public PointStatus status() {
         return status;
     }
@@ -126,22 +123,50 @@ public final class RestorePoints {
             }
             wantedNumber = attemptCount + 1;
             callers.add(new Waiter(wantedNumber, nowMs() + timeoutMs, caller));
-            look();
+            context.tasks().tickNow(this);
+            if (series == null) {
+                declineCallers();
+            }
         });
         return caller;
     }
 
-    private void look() {
-        ClusterImage image = context.image().get();
-        if (!image.supports(Feature.RESTORE_POINTS) || !image.isFirstLive(context.self())) {
-            resign();
-            return;
+    @Override
+    public String name() {
+        return "restore_point";
+    }
+
+    @Override
+    public Schedule schedule() {
+        return Schedule.everyTick(TICK_MS);
+    }
+
+    @Override
+    public boolean isEnabled(ClusterImage image) {
+        return image.supports(Feature.RESTORE_POINTS);
+    }
+
+    @Override
+    public void onElected(ClusterImage image) {
+        series = new BackupSeries(context, BackupKeys.POINTS.prefix(image.clusterId()), KEPT);
+        series.recall();
+        dueMs = nowMs();
+    }
+
+    /** Advances the current attempt without waiting for it, so that the callers' deadlines are checked at each tick. */
+    @Override
+    public CompletableFuture<RunResult> run(ClusterImage image) {
+        RunResult lastAttempt = running == null ? RunResult.DONE : RunResult.UNFINISHED;
+        startAttemptIfDue(image);
+        if (running != null) {
+            answer(caller -> nowMs() >= caller.deadlineMs(), new PointOutcome.Late(running.obstacle));
+            running.proceed();
         }
-        if (series == null) {
-            series = new BackupSeries(context, BackupKeys.POINTS.prefix(image.clusterId()), KEPT);
-            series.recall();
-            dueMs = nowMs();
-        }
+        publish();
+        return CompletableFuture.completedFuture(lastAttempt);
+    }
+
+    private void startAttemptIfDue(ClusterImage image) {
         // Positions from before the end of a restore say nothing about the restored cluster.
         boolean isOutdated = !origin.equals(image.remote().origin());
         if (isOutdated) {
@@ -158,18 +183,18 @@ public final class RestorePoints {
             running = new Attempt();
             dueMs = nowMs() + intervalMs;
         }
-        if (running != null) {
-            answer(caller -> nowMs() >= caller.deadlineMs(), new PointOutcome.Late(running.obstacle));
-            running.proceed();
-        }
-        publish();
     }
 
-    private void resign() {
+    @Override
+    public void onResigned() {
         series = null;
         running = null;
         saved = null;
         status = PointStatus.NONE;
+        declineCallers();
+    }
+
+    private void declineCallers() {
         answer(
                 caller -> true,
                 new PointOutcome.Declined(
@@ -193,7 +218,7 @@ public final class RestorePoints {
         return context.loop().clock().nowMs();
     }
 
-    /** The work on one draft. It waits for one thing at a time. After a failure, the next look continues it. */
+    /** The work on one draft. It waits for one thing at a time. After a failure, the next tick continues it. */
     private final class Attempt {
         private final PointDraft draft = new PointDraft();
         private final long number = ++attemptCount;

@@ -2,6 +2,7 @@ package io.lograft.broker.remote.backup;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.lograft.broker.cluster.ClusterTask;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.SchemasBackup;
 import io.lograft.metadata.image.ClusterImage;
@@ -12,7 +13,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The backups of the schema registry, which the first live broker writes. Owned by: the context's loop, but for
+ * The backups of the schema registry, which the task owner writes. Owned by: the context's loop, but for
  * {@link #start} and {@link #overdueMs}, which any thread may call.
  *
  * <p>A backup sorts by the metadata's index, so that of a former writer is never the newest. But a broker with new
@@ -20,8 +21,8 @@ import java.util.function.Supplier;
  *
  * @param <S> an immutable state of the registry. A state that equals the saved one is not saved again
  */
-public final class SchemaSeries<S> implements BackupPart {
-    private static final long LOOK_MS = 2_000;
+public final class SchemaSeries<S> implements BackupPart, ClusterTask {
+    private static final long TICK_MS = 2_000;
     private static final int KEPT = 3;
 
     /** A state with every change that was acknowledged before the metadata had this index. */
@@ -37,10 +38,6 @@ public final class SchemaSeries<S> implements BackupPart {
 
     /** Null until it has caught up for this series. */
     private Confirmed<S> confirmed;
-
-    private boolean isCatchingUp;
-    private long unconfirmedSinceMs = Long.MAX_VALUE;
-    private volatile long overdueMs;
 
     /**
      * @param state empty until this broker has read a record of the registry
@@ -59,12 +56,12 @@ public final class SchemaSeries<S> implements BackupPart {
 
     /** Runs until the loop is closed. */
     public void start() {
-        context.loop().scheduleEvery(LOOK_MS, this::look);
+        context.tasks().start(this);
     }
 
     /** For how long it has tried to save a change. */
     public long overdueMs() {
-        return overdueMs;
+        return context.tasks().lagMs(this);
     }
 
     @Override
@@ -98,55 +95,60 @@ public final class SchemaSeries<S> implements BackupPart {
     /** Two reads may overtake each other, and the later state must not sort before the earlier one. */
     private void accept(S newest, long index) {
         confirmed = new Confirmed<>(newest, confirmed == null ? index : Math.max(index, confirmed.index()));
-        unconfirmedSinceMs = Long.MAX_VALUE;
     }
 
-    private void look() {
-        ClusterImage image = context.image().get();
-        Optional<S> present = state.get();
-        if (present.isEmpty() || !Backups.isWorthSaving(image) || !image.isFirstLive(context.self())) {
-            series = null;
-            confirmed = null;
-            unconfirmedSinceMs = Long.MAX_VALUE;
-            overdueMs = 0;
-            return;
-        }
-        if (series == null) {
-            series = new BackupSeries(context, BackupKeys.SCHEMAS.prefix(image.clusterId()), KEPT);
-        }
-        long nowMs = context.loop().clock().nowMs();
-        if (confirmed == null || !confirmed.state().equals(present.get())) {
-            unconfirmedSinceMs = Math.min(unconfirmedSinceMs, nowMs);
-            confirm(image.index());
-        } else {
-            save(confirmed);
-        }
-        overdueMs = Math.max(series.overdueMs(), nowMs - Math.min(unconfirmedSinceMs, nowMs));
+    @Override
+    public String name() {
+        return "schema_backup";
     }
 
-    private void confirm(long index) {
-        if (!isCatchingUp) {
-            isCatchingUp = true;
-            BackupSeries asking = series;
-            var unused = catchUp.get()
-                    .whenCompleteAsync((done, failure) -> caughtUp(asking, index, failure), context.loop());
-        }
+    @Override
+    public Schedule schedule() {
+        return Schedule.everyTick(TICK_MS);
     }
 
-    private void caughtUp(BackupSeries asking, long index, Throwable failure) {
-        isCatchingUp = false;
+    @Override
+    public boolean isEnabled(ClusterImage image) {
+        return state.get().isPresent() && BackupSeries.isAllowedIn(image);
+    }
+
+    @Override
+    public void onElected(ClusterImage image) {
+        series = new BackupSeries(context, BackupKeys.SCHEMAS.prefix(image.clusterId()), KEPT);
+    }
+
+    @Override
+    public void onResigned() {
+        series = null;
+        confirmed = null;
+    }
+
+    @Override
+    public CompletableFuture<RunResult> run(ClusterImage image) {
+        if (confirmed != null && state.get().equals(Optional.of(confirmed.state()))) {
+            return offer(confirmed);
+        }
+        BackupSeries startedFor = series;
+        return catchUp.get()
+                .handleAsync((done, failure) -> caughtUp(startedFor, image.index(), failure), context.loop())
+                .thenCompose(Function.identity());
+    }
+
+    private CompletableFuture<RunResult> caughtUp(BackupSeries startedFor, long index, Throwable failure) {
         if (failure != null) {
-            asking.warn("cannot read the newest schemas for a backup", failure);
-        } else if (asking.equals(series)) {
-            state.get().ifPresent(newest -> {
-                accept(newest, index);
-                save(confirmed);
-            });
+            startedFor.warn("cannot read the newest schemas for a backup", failure);
+            return completedFuture(RunResult.UNFINISHED);
         }
+        Optional<S> newest = state.get();
+        if (!startedFor.equals(series) || newest.isEmpty()) {
+            return completedFuture(RunResult.IDLE);
+        }
+        accept(newest.get(), index);
+        return offer(confirmed);
     }
 
-    private void save(Confirmed<S> newest) {
-        series.offer(
+    private CompletableFuture<RunResult> offer(Confirmed<S> newest) {
+        return series.offer(
                 List.of(newest.state()),
                 newest.index(),
                 timeMs -> encoder.apply(newest.state()).encode());

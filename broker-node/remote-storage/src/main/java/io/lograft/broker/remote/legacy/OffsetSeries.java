@@ -2,7 +2,7 @@ package io.lograft.broker.remote.legacy;
 
 import io.lograft.broker.remote.backup.BackupContext;
 import io.lograft.broker.remote.backup.BackupSeries;
-import io.lograft.broker.remote.backup.Backups;
+import io.lograft.broker.remote.backup.ShardOffsets;
 import io.lograft.broker.remote.format.NewestBackup;
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.metadata.command.Feature;
@@ -48,7 +48,7 @@ final class OffsetSeries {
     }
 
     /** The caller repeats this, and so retries what has failed. */
-    void offer(Backups.ShardOffsets shard, Checkpoints checkpoints) {
+    void offer(ShardOffsets shard, Checkpoints checkpoints) {
         if (!isLoaded) {
             load(() -> offer(shard, checkpoints));
             return;
@@ -65,7 +65,8 @@ final class OffsetSeries {
                                 .orElseGet(() -> checkpoints.leaderEpochs(
                                         offsets.stream().map(SavedOffset::partition))));
         last = Optional.of(next);
-        series.offer(offsets.isEmpty() ? List.of() : List.of(next), shard.leaderEpoch(), timeMs -> next.encode());
+        var unused = series.offer(
+                offsets.isEmpty() ? List.of() : List.of(next), shard.leaderEpoch(), timeMs -> next.encode());
     }
 
     private void load(Runnable then) {

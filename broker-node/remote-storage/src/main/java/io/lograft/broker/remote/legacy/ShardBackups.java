@@ -1,7 +1,9 @@
 package io.lograft.broker.remote.legacy;
 
 import io.lograft.broker.remote.backup.BackupContext;
-import io.lograft.broker.remote.backup.Backups;
+import io.lograft.broker.remote.backup.BackupProgress;
+import io.lograft.broker.remote.backup.BackupSeries;
+import io.lograft.broker.remote.backup.ShardOffsets;
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
@@ -18,7 +20,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Saves the offsets that this broker coordinates, until the cluster takes restore points. Owned by: the context's loop. */
-public final class ShardBackups {
+public final class ShardBackups implements BackupProgress {
     private static final long LOOK_MS = 2_000;
 
     /** Asks for the high watermarks in the leader epochs that this broker knows. Those without an answer are left out. */
@@ -30,14 +32,14 @@ public final class ShardBackups {
     private record Term(String directory, int leaderEpoch) {}
 
     private final BackupContext context;
-    private final Supplier<CompletableFuture<List<Backups.ShardOffsets>>> coordinators;
+    private final Supplier<CompletableFuture<List<ShardOffsets>>> coordinators;
     private final Ends ends;
     private Map<Term, OffsetSeries> offsets = Map.of();
     private boolean isAsking;
     private Set<TopicId> deletedTopics = Set.of();
 
     public ShardBackups(
-            BackupContext context, Supplier<CompletableFuture<List<Backups.ShardOffsets>>> coordinators, Ends ends) {
+            BackupContext context, Supplier<CompletableFuture<List<ShardOffsets>>> coordinators, Ends ends) {
         this.context = context;
         this.coordinators = coordinators;
         this.ends = ends;
@@ -49,12 +51,12 @@ public final class ShardBackups {
         context.loop().scheduleEvery(intervalMs, this::askForOffsets);
     }
 
-    /** When the newest backup was written; 0 if there is none. */
+    @Override
     public long savedMs() {
         return offsets.values().stream().mapToLong(OffsetSeries::savedMs).max().orElse(0);
     }
 
-    /** The longest time for which it has tried to save a change. */
+    @Override
     public long overdueMs() {
         return offsets.values().stream()
                 .mapToLong(OffsetSeries::overdueMs)
@@ -79,7 +81,7 @@ public final class ShardBackups {
             offsets = Map.of();
             return;
         }
-        if (isAsking || !Backups.isWorthSaving(context.image().get())) {
+        if (isAsking || !BackupSeries.isAllowedIn(context.image().get())) {
             return;
         }
         isAsking = true;
@@ -96,7 +98,7 @@ public final class ShardBackups {
                 }));
     }
 
-    private CompletableFuture<Map<PartitionId, Long>> endsOfOutputs(List<Backups.ShardOffsets> shards) {
+    private CompletableFuture<Map<PartitionId, Long>> endsOfOutputs(List<ShardOffsets> shards) {
         Set<TopicId> outputs = new HashSet<>();
         shards.forEach(shard -> shard.outputs().values().forEach(outputs::addAll));
         return outputs.isEmpty()
@@ -105,10 +107,10 @@ public final class ShardBackups {
                         Checkpoints.partitionsOf(context.image().get(), outputs).collect(Collectors.toSet()));
     }
 
-    private void save(ClusterImage asked, List<Backups.ShardOffsets> shards, Map<PartitionId, Long> outputEnds) {
+    private void save(ClusterImage asked, List<ShardOffsets> shards, Map<PartitionId, Long> outputEnds) {
         ClusterImage image = context.image().get();
         Map<Term, OffsetSeries> led = new HashMap<>();
-        for (Backups.ShardOffsets shard : shards) {
+        for (ShardOffsets shard : shards) {
             Term term = new Term(shard.kind().prefix(image.clusterId()) + shard.partition() + "/", shard.leaderEpoch());
             OffsetSeries series = offsets.getOrDefault(term, new OffsetSeries(context, term.directory()));
             led.put(term, series);

@@ -1,5 +1,7 @@
 package io.lograft.broker.remote.restore;
 
+import io.lograft.broker.cluster.ClusterTask;
+import io.lograft.broker.cluster.ClusterTask.RunResult;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.remote.format.LeaseKey;
@@ -11,6 +13,7 @@ import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.Backoff;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FutureErrors;
 import java.nio.ByteBuffer;
@@ -45,7 +48,7 @@ public final class BucketLease {
     /** A lease outlasts so many intervals, for a store that is down or a clock that is wrong. */
     private static final int INTERVALS = 10;
 
-    private static final long LOOK_MS = 1_000;
+    private static final long TICK_MS = 1_000;
     private static final long INTERVAL_MS_MAX = 60_000;
 
     private final Supplier<BrokerRef> registration;
@@ -73,8 +76,6 @@ public final class BucketLease {
     /** Until then this broker counts as having no twin. It is the least value until a listing has shown that. */
     private volatile long aloneUntilMs = Long.MIN_VALUE;
 
-    private volatile long renewAtMs = Long.MIN_VALUE;
-
     public BucketLease(
             Supplier<BrokerRef> registration,
             Supplier<ClusterImage> metadata,
@@ -84,28 +85,16 @@ public final class BucketLease {
         this.registration = registration;
         this.metadata = metadata;
         this.loop = loop;
-        this.intervalMs = Math.clamp(backupInterval.toMillis(), LOOK_MS, INTERVAL_MS_MAX);
+        this.intervalMs = Math.clamp(backupInterval.toMillis(), TICK_MS, INTERVAL_MS_MAX);
         this.deleteDelayMs = deleteDelayMs;
     }
 
-    /** Renews the lease while this is the first live broker, and until the loop is closed. */
-    public void start(StoreCalls unguarded) {
-        loop.scheduleEvery(LOOK_MS, () -> {
-            ClusterImage image = metadata.get();
-            BrokerRef self = registration.get();
-            if (clock().nowMs() >= renewAtMs
-                    && image.supports(Feature.BUCKET_LEASE)
-                    && !image.remote().logs().isEmpty()
-                    && image.isFirstLive(self.id())) {
-                image.broker(self.id())
-                        .filter(own -> own.epoch() == self.epoch())
-                        .ifPresent(own -> renew(unguarded, image, own));
-            }
-        });
+    /** Returns the task that renews this cluster's lease. */
+    public ClusterTask renewal(StoreCalls unguarded) {
+        return new Renewal(unguarded);
     }
 
-    private void renew(StoreCalls store, ClusterImage image, BrokerImage own) {
-        renewAtMs = Long.MAX_VALUE;
+    private CompletableFuture<RunResult> renew(StoreCalls store, ClusterImage image, BrokerImage own) {
         LeaseKey lease = new LeaseKey(
                 image.clusterId(),
                 clock().wallMs() + INTERVALS * intervalMs,
@@ -114,7 +103,7 @@ public final class BucketLease {
                 own.incarnation().toString(),
                 image.remote().origin().map(MetadataRecord.OriginRecord::source).orElse(""));
 
-        var unused = ownLeases(store)
+        return ownLeases(store)
                 .thenCompose(former -> guard(store)
                         .put(lease.key(), List.of(ByteBuffer.allocate(1)))
                         .thenApply(stored -> former.stream()
@@ -123,13 +112,13 @@ public final class BucketLease {
                                 .limit(ObjectStore.KEYS_MAX)
                                 .toList()))
                 .thenCompose(spent -> spent.isEmpty() ? CompletableFuture.completedFuture(null) : store.delete(spent))
-                .whenComplete((done, failure) -> {
-                    renewAtMs = clock().nowMs() + intervalMs;
+                .handle((done, failure) -> {
                     if (failure != null) {
                         LOG.warn(
                                 "cannot renew this cluster's lease in remote storage: {}",
                                 FutureErrors.unwrap(failure).getMessage());
                     }
+                    return failure == null ? RunResult.DONE : RunResult.UNFINISHED;
                 });
     }
 
@@ -218,6 +207,39 @@ public final class BucketLease {
 
     private Clock clock() {
         return loop.clock();
+    }
+
+    private final class Renewal implements ClusterTask {
+        private final StoreCalls store;
+
+        Renewal(StoreCalls store) {
+            this.store = store;
+        }
+
+        @Override
+        public String name() {
+            return "bucket_lease";
+        }
+
+        @Override
+        public Schedule schedule() {
+            return new Schedule(TICK_MS, intervalMs, new Backoff(intervalMs, intervalMs));
+        }
+
+        @Override
+        public boolean isEnabled(ClusterImage image) {
+            return image.supports(Feature.BUCKET_LEASE)
+                    && !image.remote().logs().isEmpty();
+        }
+
+        @Override
+        public CompletableFuture<RunResult> run(ClusterImage image) {
+            BrokerRef self = registration.get();
+            return image.broker(self.id())
+                    .filter(registered -> registered.epoch() == self.epoch())
+                    .map(registered -> renew(store, image, registered))
+                    .orElseGet(() -> CompletableFuture.completedFuture(RunResult.IDLE));
+        }
     }
 
     private final class Guarded implements StoreCalls {

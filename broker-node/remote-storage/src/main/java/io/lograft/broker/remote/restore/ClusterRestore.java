@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.lograft.access.AccessEntry;
 import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.cluster.ClusterTask;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.SchemasBackup;
@@ -17,8 +18,6 @@ import io.lograft.metadata.control.Restoration;
 import io.lograft.metadata.control.RestoreRules;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataBackup;
-import io.lograft.model.Backoff;
-import io.lograft.model.BrokerId;
 import io.lograft.model.EpochStart;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FutureErrors;
@@ -40,11 +39,6 @@ import org.slf4j.LoggerFactory;
 public final class ClusterRestore {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterRestore.class);
 
-    /** If a restore still runs on another broker after all, the two only repeat each other's steps. */
-    private static final long ABANDONED_AFTER_MS = 30_000;
-
-    private static final Backoff PATIENCE = new Backoff(ABANDONED_AFTER_MS, 600_000);
-
     /** Stores users, ACLs and quotas in the name of the caller. */
     public interface Access {
         CompletableFuture<CommandReply> put(List<AccessEntry> entries);
@@ -63,9 +57,6 @@ public final class ClusterRestore {
     private final CleanupConfig cleanup;
 
     private CompletableFuture<?> lastRun = completedFuture(null);
-    private List<Integer> progress = List.of();
-    private long progressMs;
-    private long patienceMs = ABANDONED_AFTER_MS;
 
     /** {@code ownUrl} is this broker's {@code remote.storage.url}, and {@code cleanup} its default for topics. */
     public ClusterRestore(
@@ -131,27 +122,25 @@ public final class ClusterRestore {
         return context.bucket().store().put(key, List.of(ByteBuffer.wrap(new MetadataBackup(image, wallMs).toBytes())));
     }
 
-    /** To be called every few seconds. It never takes over the source's objects, as only an operator may decide that. */
-    public void continueIfAbandoned(BrokerId self) {
-        ClusterImage image = image();
-        long nowMs = context.clock().nowMs();
-        List<Integer> reached = image.remote().isBeingRestored() && lastRun.isDone()
-                ? List.of(image.topics().size(), image.remote().logs().size())
-                : List.of();
-        if (reached.isEmpty() || !reached.equals(progress)) {
-            progress = reached;
-            progressMs = nowMs;
-        } else if (nowMs - progressMs >= patienceMs && image.isFirstLive(self)) {
-            patienceMs = PATIENCE.afterMs(patienceMs);
-            progressMs = nowMs;
-            LOG.info("continuing the restore of this cluster, which has made no progress");
-            RestoreClusterRequest request = RestoreClusterRequest.newBuilder()
-                    .setUrl(ownUrl.orElse(""))
-                    .setExecute(true)
-                    .build();
-            var unused = inTurn(request, entries -> completedFuture(withoutCaller(image())))
-                    .whenComplete(ClusterRestore::logOutcome);
-        }
+    /** Returns the task that continues a restore whose broker has died. */
+    public ClusterTask continuation() {
+        return new AbandonedRestoreTask(this, context.clock());
+    }
+
+    /** Returns true while a restore runs on this broker. */
+    boolean isRunning() {
+        return !lastRun.isDone();
+    }
+
+    /** Continues the restore and logs its result. It never takes over the source's objects, as only an operator may decide that. */
+    CompletableFuture<RestoreClusterResponse> continueWithoutCaller() {
+        LOG.info("continuing the restore of this cluster, which has made no progress");
+        RestoreClusterRequest request = RestoreClusterRequest.newBuilder()
+                .setUrl(ownUrl.orElse(""))
+                .setExecute(true)
+                .build();
+        return inTurn(request, entries -> completedFuture(withoutCaller(image())))
+                .whenComplete(ClusterRestore::logOutcome);
     }
 
     /** Only a caller may change users and ACLs. Once that step is over, what is missing was left out on purpose. */

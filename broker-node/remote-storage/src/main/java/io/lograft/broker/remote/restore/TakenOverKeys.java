@@ -1,5 +1,6 @@
 package io.lograft.broker.remote.restore;
 
+import io.lograft.broker.cluster.ClusterTask;
 import io.lograft.broker.concurrent.GracePeriod;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.Downloads;
@@ -13,8 +14,9 @@ import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataBackup;
-import io.lograft.model.BrokerId;
+import io.lograft.model.Backoff;
 import io.lograft.model.PartitionId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -30,60 +32,65 @@ import org.slf4j.LoggerFactory;
  * cluster has deleted or uploaded again. No later manifest can name such a key, so this needs no leader. Owned by: the
  * context's loop.
  */
-public final class TakenOverKeys {
+public final class TakenOverKeys implements ClusterTask {
     private static final Logger LOG = LoggerFactory.getLogger(TakenOverKeys.class);
-    private static final long SWEEP_EVERY_MS = 86_400_000;
-    private static final long RETRY_MS = 60_000;
+    private static final Schedule SCHEDULE =
+            new Schedule(5_000, Duration.ofDays(1).toMillis(), new Backoff(60_000, 60_000));
 
     private final RestoreContext context;
-    private final BrokerId self;
     private final long delayMs;
-    private volatile long sweepAtMs = Long.MIN_VALUE;
 
-    /** Null until this broker has seen a take-over. */
+    /** Null while the metadata have no take-over. */
     private GracePeriod delay;
 
     /** Nothing is deleted until {@code delayMs} after the take-over, so a restore that went wrong can be repeated. */
-    public TakenOverKeys(RestoreContext context, BrokerId self, long delayMs) {
+    public TakenOverKeys(RestoreContext context, long delayMs) {
         this.context = context;
-        this.self = self;
         this.delayMs = delayMs;
     }
 
-    /** Begins a sweep, unless one is under way. */
-    public void sweepIfDue() {
-        if (isDue()) {
-            sweepAtMs = Long.MAX_VALUE;
-            var unused = sweep().whenComplete((isDone, failure) -> {
-                if (failure != null) {
-                    RestoreFailures.of(failure)
-                            .ifPresentOrElse(
-                                    failed -> LOG.warn(
-                                            "cannot delete the objects that were taken over yet: {}",
-                                            failed.getMessage()),
-                                    () -> LOG.warn("deleting the objects that were taken over has failed", failure));
-                }
-                sweepAtMs = context.clock().nowMs() + (failure == null && isDone ? SWEEP_EVERY_MS : RETRY_MS);
-            });
-        }
+    @Override
+    public String name() {
+        return "takeover_cleanup";
     }
 
-    private boolean isDue() {
-        ClusterImage image = context.image().get();
+    @Override
+    public Schedule schedule() {
+        return SCHEDULE;
+    }
+
+    @Override
+    public void observe(ClusterImage image) {
         Optional<OriginRecord> origin =
                 image.remote().origin().filter(known -> !known.takenOver().isEmpty());
         if (origin.isEmpty()) {
-            return false;
-        }
-        if (delay == null || delay.sinceWallMs() != origin.get().takenOverMs()) {
+            delay = null;
+        } else if (delay == null || delay.sinceWallMs() != origin.get().takenOverMs()) {
             delay = GracePeriod.seen(delayMs, origin.get().takenOverMs(), context.clock());
         }
-        return context.clock().nowMs() >= sweepAtMs && delay.isOver(context.clock()) && image.isFirstLive(self);
+    }
+
+    @Override
+    public boolean isEnabled(ClusterImage image) {
+        return delay != null && delay.isOver(context.clock());
+    }
+
+    @Override
+    public CompletableFuture<RunResult> run(ClusterImage image) {
+        return sweep(image).handle((isDone, failure) -> {
+            if (failure != null) {
+                RestoreFailures.of(failure)
+                        .ifPresentOrElse(
+                                failed -> LOG.warn(
+                                        "cannot delete the objects that were taken over yet: {}", failed.getMessage()),
+                                () -> LOG.warn("deleting the objects that were taken over has failed", failure));
+            }
+            return failure == null && isDone ? RunResult.DONE : RunResult.UNFINISHED;
+        });
     }
 
     /** False if it has to be repeated. */
-    private CompletableFuture<Boolean> sweep() {
-        ClusterImage image = context.image().get();
+    private CompletableFuture<Boolean> sweep(ClusterImage image) {
         return isTakeOverBackedUp(image.clusterId())
                 .thenCompose(isBackedUp -> isBackedUp
                         ? Turns.each(image.remote().takenOver(), 1, this::sweepCluster)

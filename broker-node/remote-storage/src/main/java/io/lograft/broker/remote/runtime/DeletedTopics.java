@@ -1,11 +1,13 @@
 package io.lograft.broker.remote.runtime;
 
+import io.lograft.broker.cluster.ClusterTask;
 import io.lograft.broker.concurrent.GracePeriod;
 import io.lograft.broker.remote.format.RemoteKeys;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.metadata.command.MetadataCommand.AdvanceDeletedTopic;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.Backoff;
 import io.lograft.model.TopicId;
 import java.util.Collection;
 import java.util.Comparator;
@@ -19,12 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the objects of deleted topics after a delay, one topic at a time. The live broker with the lowest id does it.
+ * Deletes the objects of deleted topics after a delay, one topic at a time. The task owner does it.
  * Each step can be repeated, so it does no harm if two brokers do it for a while. Owned by: the context's loop.
  */
-final class DeletedTopics {
+final class DeletedTopics implements ClusterTask {
     private static final Logger LOG = LoggerFactory.getLogger(DeletedTopics.class);
-    private static final long RETRY_MS = 30_000;
+    private static final Schedule SCHEDULE = new Schedule(1_000, 0, new Backoff(30_000, 30_000));
 
     /** A topic that was restored and deleted again has another date, and so a new delay. */
     private record Dated(TopicId id, long deletedMs) {
@@ -40,33 +42,42 @@ final class DeletedTopics {
     private final Map<Dated, GracePeriod> delays = new HashMap<>();
 
     private long watchedIndex = -1;
-    private long nextStepMs = Long.MIN_VALUE;
 
     DeletedTopics(RemoteContext context, long delayMs) {
         this.context = context;
         this.delayMs = delayMs;
     }
 
-    void tick(ClusterImage image) {
-        Collection<DeletedTopicRecord> deleted = image.remote().deletedTopics().values();
+    @Override
+    public String name() {
+        return "deleted_topic_purge";
+    }
+
+    @Override
+    public Schedule schedule() {
+        return SCHEDULE;
+    }
+
+    @Override
+    public void observe(ClusterImage image) {
         if (image.index() != watchedIndex) {
             watchedIndex = image.index();
-            watch(deleted);
+            watch(image.remote().deletedTopics().values());
         }
-        if (deleted.isEmpty()
-                || context.loop().clock().nowMs() < nextStepMs
-                || !image.isFirstLive(context.self().get().id())) {
-            return;
-        }
+    }
+
+    @Override
+    public CompletableFuture<RunResult> run(ClusterImage image) {
         long wallMs = context.loop().clock().wallMs();
         // The steps that need no store come first.
-        deleted.stream()
+        return image.remote().deletedTopics().values().stream()
                 .filter(topic -> topic.deletedMs() == 0
                         || topic.isPurging()
                         || delays.get(Dated.of(topic)).isOver(context.loop().clock()))
                 .min(Comparator.comparing(DeletedTopicRecord::isPurging)
                         .thenComparingLong(DeletedTopicRecord::deletedMs))
-                .ifPresent(topic -> take(step(image, topic, wallMs), topic));
+                .map(topic -> resultOf(step(image, topic, wallMs), topic))
+                .orElseGet(() -> CompletableFuture.completedFuture(RunResult.IDLE));
     }
 
     private void watch(Collection<DeletedTopicRecord> deleted) {
@@ -110,10 +121,10 @@ final class DeletedTopics {
                         : CompletableFuture.completedFuture(listed));
     }
 
-    private void take(CompletableFuture<Void> step, DeletedTopicRecord topic) {
-        nextStepMs = Long.MAX_VALUE;
+    private CompletableFuture<RunResult> resultOf(CompletableFuture<Void> step, DeletedTopicRecord topic) {
+        CompletableFuture<RunResult> result = new CompletableFuture<>();
         context.when(step, (done, failure) -> {
-            nextStepMs = context.loop().clock().nowMs() + (failure == null ? 0 : RETRY_MS);
+            result.complete(failure == null ? RunResult.DONE : RunResult.UNFINISHED);
             if (failure != null) {
                 LOG.warn(
                         "cannot delete the objects of the deleted topic {} yet: {}",
@@ -121,5 +132,6 @@ final class DeletedTopics {
                         failure.getMessage());
             }
         });
+        return result;
     }
 }

@@ -1,5 +1,6 @@
 package io.lograft.broker.remote.runtime;
 
+import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.log.config.TierConfig;
 import io.lograft.broker.remote.RemoteEffect;
 import io.lograft.broker.remote.RemoteEvent;
@@ -55,8 +56,9 @@ public final class RemoteLogs {
     }
 
     /** Runs until the loop is closed. */
-    public void start() {
+    public void start(ClusterTaskRunner tasks) {
         context.loop().scheduleEvery(LOOK_MS, this::tick);
+        tasks.start(deletedTopics);
     }
 
     /** The longest time for which an upload of a partition that is led here has been due. */
@@ -101,7 +103,6 @@ public final class RemoteLogs {
                 .mapToLong(RemoteLogRuntime::overdueMs)
                 .max()
                 .orElse(0);
-        deletedTopics.tick(image);
     }
 
     /** A runtime stays for the whole leader epoch, even if the topic turns uploads off: it may have a commit in doubt. */

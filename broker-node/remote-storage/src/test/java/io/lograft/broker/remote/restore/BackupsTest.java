@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.backup.Backups;
+import io.lograft.broker.remote.backup.ShardOffsets;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.SavedOffset;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ final class BackupsTest {
     private static final String GROUPS = BackupKeys.GROUPS.prefix("cluster");
 
     private final TieredBroker broker = RestoreRig.tiered();
-    private final List<Backups.ShardOffsets> shards = new ArrayList<>();
+    private final List<ShardOffsets> shards = new ArrayList<>();
     private final Backups backups = RestoreRig.backUpAtVersion6(
             broker, () -> shards, partitions -> CompletableFuture.completedFuture(Map.of()));
 
@@ -31,7 +32,7 @@ final class BackupsTest {
             saved.add(new SavedOffset("größe", ORDERS, offset, "text"));
         }
         shards.clear();
-        shards.add(new Backups.ShardOffsets(BackupKeys.GROUPS, 7, leaderEpoch, saved));
+        shards.add(new ShardOffsets(BackupKeys.GROUPS, 7, leaderEpoch, saved));
         broker.pass(5_000);
     }
 

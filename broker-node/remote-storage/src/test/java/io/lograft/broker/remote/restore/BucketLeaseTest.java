@@ -2,6 +2,8 @@ package io.lograft.broker.remote.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.cluster.ClusterTaskRunner;
+import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.format.LeaseKey;
 import io.lograft.broker.remote.store.StoreCalls;
@@ -46,7 +48,7 @@ final class BucketLeaseTest {
     private StoreCalls start(Supplier<ClusterImage> image) {
         BrokerRef self = image.get().broker(RestoreRig.SELF).orElseThrow().ref();
         BucketLease lease = new BucketLease(() -> self, image, original.loop(), interval, DELAY_MS);
-        lease.start(store);
+        new ClusterTaskRunner(self.id(), image, original.loop(), BrokerMetrics.NONE).start(lease.renewal(store));
         return lease.guard(store);
     }
 

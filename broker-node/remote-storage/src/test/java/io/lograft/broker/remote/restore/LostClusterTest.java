@@ -9,10 +9,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.access.BlockedUser;
 import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.backup.Backups;
 import io.lograft.broker.remote.backup.SchemaSeries;
+import io.lograft.broker.remote.backup.ShardOffsets;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.RemoteKeys;
 import io.lograft.broker.remote.format.SavedOffset;
@@ -74,15 +76,14 @@ final class LostClusterTest {
         RestoreRig.backUp(
                 original,
                 List.of(
-                        new Backups.ShardOffsets(
+                        new ShardOffsets(
                                 BackupKeys.GROUPS,
                                 0,
                                 0,
                                 List.of(
                                         new SavedOffset("billing", ORDERS, 70, ""),
                                         new SavedOffset("ahead", ORDERS, 900, ""))),
-                        new Backups.ShardOffsets(
-                                BackupKeys.QUEUES, 0, 0, List.of(new SavedOffset("jobs", ORDERS, 80, "")))));
+                        new ShardOffsets(BackupKeys.QUEUES, 0, 0, List.of(new SavedOffset("jobs", ORDERS, 80, "")))));
         backUpSchemas(original);
         original.submit(new MetadataCommand.AlterAccess(List.of(new BlockedUser("mallory")), List.of()));
         original.submit(new MetadataCommand.AlterSettings(
@@ -396,17 +397,15 @@ final class LostClusterTest {
         assertThat(run(from(URL).setTakeOver(true)).getIsTakenOver()).isTrue();
         lose(key -> key.startsWith(BackupKeys.ofCluster("second")));
         second.deleteRecords(100);
-        TakenOverKeys sweeper = new TakenOverKeys(RestoreRig.context(second), RestoreRig.SELF, 10_000);
+        startTakeOverCleanup(10_000);
         List<String> before = keys(second, "cluster/", "");
         second.pass(10_000);
-        sweeper.sweepIfDue();
         assertThat(keys(second, "cluster/", ""))
                 .as("while this cluster has no backup")
                 .isEqualTo(before);
 
         RestoreRig.backUp(second, List.of());
         second.pass(70_000);
-        sweeper.sweepIfDue();
 
         assertThat(keys(second, "cluster/", ""))
                 .isEqualTo(keys(original, "cluster/", ".log").stream()
@@ -422,17 +421,14 @@ final class LostClusterTest {
     void aJumpOfAllClocksDoesNotShortenTheDelayOfATakeOver() {
         run(from(URL).setTakeOver(true));
         RestoreRig.backUp(second, List.of());
-        TakenOverKeys sweeper = new TakenOverKeys(RestoreRig.context(second), RestoreRig.SELF, 60_000);
-        sweeper.sweepIfDue();
+        startTakeOverCleanup(60_000);
         List<String> before = keys(second, "cluster/", "");
 
         second.clockAheadMs = 86_400_000;
         second.pass(50_000);
-        sweeper.sweepIfDue();
 
         assertThat(keys(second, "cluster/", "")).isEqualTo(before);
         second.pass(10_000);
-        sweeper.sweepIfDue();
         assertThat(keys(second, BackupKeys.ofCluster("cluster"), "")).isEmpty();
     }
 
@@ -446,7 +442,8 @@ final class LostClusterTest {
         assertThatThrownBy(() -> run(from(URL).setTakeOver(true))).hasMessageContaining("has no backup of its own");
         List<String> before = keys(second, "cluster/", "");
 
-        new TakenOverKeys(RestoreRig.context(second), RestoreRig.SELF, 0).sweepIfDue();
+        startTakeOverCleanup(0);
+        second.pass(5_000);
 
         assertThat(keys(second, "cluster/", "")).isEqualTo(before);
     }
@@ -469,11 +466,17 @@ final class LostClusterTest {
         assertThat(second.store.objects.keySet().removeIf(key)).isTrue();
     }
 
+    private void startTakeOverCleanup(long delayMs) {
+        ClusterTaskRunner tasks = second.newTaskRunner();
+        TakenOverKeys cleanup = new TakenOverKeys(RestoreRig.context(second), delayMs);
+        tasks.start(cleanup);
+        tasks.tickNow(cleanup);
+    }
+
     private void sweepAfterTheTakeOver() {
         RestoreRig.backUp(second, List.of());
-        TakenOverKeys sweeper = new TakenOverKeys(RestoreRig.context(second), RestoreRig.SELF, 0);
         second.pass(5_000);
-        sweeper.sweepIfDue();
+        startTakeOverCleanup(0);
         second.pass(5_000);
     }
 
@@ -691,8 +694,7 @@ final class LostClusterTest {
     @Test
     void onlyACallerRestoresUsersAndAcls() {
         second.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Begin("cluster", 5)));
-        ClusterRestore successor = restore();
-        second.loop().scheduleEvery(5_000, () -> successor.continueIfAbandoned(RestoreRig.SELF));
+        second.newTaskRunner().start(restore().continuation());
         second.pass(45_000);
 
         assertThat(second.image().access()).isEmpty();
@@ -728,8 +730,7 @@ final class LostClusterTest {
         assertThat(second.image().remote().isBeingRestored()).isTrue();
         second.dropsCommand = command -> false;
 
-        ClusterRestore successor = restore();
-        second.loop().scheduleEvery(5_000, () -> successor.continueIfAbandoned(RestoreRig.SELF));
+        second.newTaskRunner().start(restore().continuation());
         second.pass(45_000);
 
         assertRestored();

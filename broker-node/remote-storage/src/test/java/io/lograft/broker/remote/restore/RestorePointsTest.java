@@ -10,6 +10,7 @@ import io.lograft.broker.remote.backup.Backups;
 import io.lograft.broker.remote.backup.LedParts;
 import io.lograft.broker.remote.backup.RestorePoints;
 import io.lograft.broker.remote.backup.RestorePoints.PointOutcome;
+import io.lograft.broker.remote.backup.ShardOffsets;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.RestorePoint;
 import io.lograft.broker.remote.format.SavedOffset;
@@ -71,27 +72,29 @@ final class RestorePointsTest {
         BackupContext context = RestoreRig.backupContext(broker);
         LedParts parts =
                 new LedParts(broker::image, this::shards, broker.offsets(), broker.registry(), broker.uploads());
+        ShardBackups legacy = new ShardBackups(context, this::shards, partitions -> completedFuture(Map.of()));
         Backups backups = new Backups(
                 context,
                 new RestorePoints.PointSources(
                         () -> completedFuture(null),
                         (leader, asked) -> parts.answer(asked),
                         RestoreRig.schemas(context, () -> schemas)),
-                new ShardBackups(context, this::shards, partitions -> completedFuture(Map.of())),
+                legacy,
                 MINUTE_MS);
         backups.start();
+        legacy.start(MINUTE_MS);
         points = backups.points();
         work(2);
         broker.pass(5_000);
     }
 
-    private CompletableFuture<List<Backups.ShardOffsets>> shards() {
+    private CompletableFuture<List<ShardOffsets>> shards() {
         List<SavedOffset> groups = committed.entrySet().stream()
                 .map(group -> new SavedOffset(group.getKey(), ORDERS, group.getValue(), ""))
                 .toList();
         return completedFuture(List.of(
-                new Backups.ShardOffsets(BackupKeys.GROUPS, 0, coordinatorEpoch, groups, Map.of(), pending),
-                new Backups.ShardOffsets(BackupKeys.QUEUES, 0, 0, queue.get())));
+                new ShardOffsets(BackupKeys.GROUPS, 0, coordinatorEpoch, groups, Map.of(), pending),
+                new ShardOffsets(BackupKeys.QUEUES, 0, 0, queue.get())));
     }
 
     private void work(int count) {

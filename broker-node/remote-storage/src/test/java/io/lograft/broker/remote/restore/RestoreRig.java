@@ -2,6 +2,8 @@ package io.lograft.broker.remote.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.cluster.ClusterTaskRunner;
+import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.backup.BackupContext;
 import io.lograft.broker.remote.backup.BackupPart;
@@ -9,6 +11,7 @@ import io.lograft.broker.remote.backup.Backups;
 import io.lograft.broker.remote.backup.MetadataSeries;
 import io.lograft.broker.remote.backup.RestorePoints;
 import io.lograft.broker.remote.backup.SchemaSeries;
+import io.lograft.broker.remote.backup.ShardOffsets;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.RestorePoint;
 import io.lograft.broker.remote.format.SavedOffset;
@@ -81,11 +84,12 @@ final class RestoreRig {
     }
 
     static BackupContext backupContext(TieredBroker broker) {
-        return new BackupContext(SELF, broker::image, calls(broker), broker.loop(), Runnable::run);
+        return new BackupContext(
+                SELF, broker::image, calls(broker), broker.loop(), Runnable::run, broker.newTaskRunner());
     }
 
     /** Saves the metadata as they change, and one restore point with these offsets. */
-    static void backUp(TieredBroker broker, List<Backups.ShardOffsets> shards) {
+    static void backUp(TieredBroker broker, List<ShardOffsets> shards) {
         new MetadataSeries(backupContext(broker)).start();
         Function<BackupKeys, List<SavedOffset>> ofKind = kind -> shards.stream()
                 .filter(shard -> shard.kind() == kind)
@@ -108,8 +112,7 @@ final class RestoreRig {
     }
 
     /** Saves the shards each second, as a cluster does that has not raised its metadata version. */
-    static Backups backUpAtVersion6(
-            TieredBroker broker, Supplier<List<Backups.ShardOffsets>> shards, ShardBackups.Ends ends) {
+    static Backups backUpAtVersion6(TieredBroker broker, Supplier<List<ShardOffsets>> shards, ShardBackups.Ends ends) {
         Supplier<ClusterImage> older = () -> ClusterImage.empty()
                 .apply(
                         broker.image().index(),
@@ -122,14 +125,23 @@ final class RestoreRig {
                                                         Feature.OUTPUT_TOPICS.version()))
                                         : record)
                                 .toList());
-        BackupContext context = new BackupContext(SELF, older, calls(broker), broker.loop(), Runnable::run);
+        BackupContext context = new BackupContext(
+                SELF,
+                older,
+                calls(broker),
+                broker.loop(),
+                Runnable::run,
+                new ClusterTaskRunner(SELF, older, broker.loop(), BrokerMetrics.NONE));
+        ShardBackups legacy =
+                new ShardBackups(context, () -> CompletableFuture.completedFuture(List.copyOf(shards.get())), ends);
         Backups backups = new Backups(
                 context,
                 new RestorePoints.PointSources(
                         Assertions::fail, (leader, questions) -> Assertions.fail(), schemas(context, Assertions::fail)),
-                new ShardBackups(context, () -> CompletableFuture.completedFuture(List.copyOf(shards.get())), ends),
+                legacy,
                 1_000);
         backups.start();
+        legacy.start(1_000);
         return backups;
     }
 }

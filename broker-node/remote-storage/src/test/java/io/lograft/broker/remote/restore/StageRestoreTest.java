@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.lograft.broker.queue.redrive.RedriveEvent;
 import io.lograft.broker.remote.TieredBroker;
-import io.lograft.broker.remote.backup.Backups;
+import io.lograft.broker.remote.backup.ShardOffsets;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.broker.remote.legacy.OffsetsBackup;
@@ -42,7 +42,7 @@ final class StageRestoreTest {
 
     private BackupKeys kind = BackupKeys.GROUPS;
     private Set<TopicId> outputs = Set.of(ORDERS.topic());
-    private final List<Backups.ShardOffsets> otherShards = new ArrayList<>();
+    private final List<ShardOffsets> otherShards = new ArrayList<>();
     private int coordinatorEpoch;
     private long doneCount;
     private long lostCount;
@@ -59,10 +59,10 @@ final class StageRestoreTest {
         broker.pass(3_000);
     }
 
-    private Backups.ShardOffsets shard() {
+    private ShardOffsets shard() {
         List<SavedOffset> offsets =
                 doneCount == 0 ? List.of() : List.of(new SavedOffset("stage", INPUT, doneCount, ""));
-        return new Backups.ShardOffsets(kind, 0, coordinatorEpoch, offsets, Map.of("stage", outputs), Set.of());
+        return new ShardOffsets(kind, 0, coordinatorEpoch, offsets, Map.of("stage", outputs), Set.of());
     }
 
     /** Only the first results are uploaded at once. */
@@ -226,8 +226,8 @@ final class StageRestoreTest {
         work(2);
         SavedOffset added = new SavedOffset("stage", ADDED, 1, "");
         SavedOffset redriven = new SavedOffset("stage", ORDERS, 1, "redriven:0");
-        otherShards.add(new Backups.ShardOffsets(kind, 1, 0, List.of(added), Map.of("stage", outputs), Set.of()));
-        otherShards.add(new Backups.ShardOffsets(kind, 2, 0, List.of(redriven), Map.of("stage", outputs), Set.of()));
+        otherShards.add(new ShardOffsets(kind, 1, 0, List.of(added), Map.of("stage", outputs), Set.of()));
+        otherShards.add(new ShardOffsets(kind, 2, 0, List.of(redriven), Map.of("stage", outputs), Set.of()));
         broker.pass(3_000);
         work(2);
 
@@ -281,8 +281,8 @@ final class StageRestoreTest {
     }
 
     private void addShardWithOtherPartition(Map<String, Set<TopicId>> itsOutputs) {
-        otherShards.add(new Backups.ShardOffsets(
-                kind, 1, 0, List.of(new SavedOffset("stage", ADDED, 1, "")), itsOutputs, Set.of()));
+        otherShards.add(
+                new ShardOffsets(kind, 1, 0, List.of(new SavedOffset("stage", ADDED, 1, "")), itsOutputs, Set.of()));
         broker.pass(3_000);
     }
 

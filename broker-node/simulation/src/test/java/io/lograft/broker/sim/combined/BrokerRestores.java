@@ -39,7 +39,6 @@ final class BrokerRestores {
 
     private static final long BACKUP_INTERVAL_MS = 1_000;
 
-    private static final long LOOK_MS = 2_000;
     /** A sweep that the lost cluster's lease refuses is repeated only after a minute, which a run would have to simulate. */
     private static final long LEASE_MS = 10_000;
 
@@ -57,12 +56,15 @@ final class BrokerRestores {
         CombinedRun run = cluster.run();
         Executor work = process.threads().workers("restore", 2);
         StoreCalls store = broker.store();
-        BackupContext backing = new BackupContext(process.brokerId(), session::image, store, loop, work);
+        BackupContext backing =
+                new BackupContext(process.brokerId(), session::image, store, loop, work, broker.tasks());
         CoordinatedOffsets coordinated =
                 new CoordinatedOffsets(groups::snapshots, broker.queues()::snapshots, session::image);
         PeerCalls peers = process.member().peers();
         SchemaSeries<RegistryImage> schemas = run.schemas().series(cluster, backing);
         schemas.start();
+        ShardBackups legacy =
+                new ShardBackups(backing, coordinated, partitions -> CompletableFuture.completedFuture(Map.of()));
         Backups backups = new Backups(
                 backing,
                 new RestorePoints.PointSources(
@@ -71,9 +73,10 @@ final class BrokerRestores {
                                 .ask(leader, asked)
                                 .thenApply(answers -> run.mistake().forPoints(answers, session.image())),
                         schemas),
-                new ShardBackups(backing, coordinated, partitions -> CompletableFuture.completedFuture(Map.of())),
+                legacy,
                 BACKUP_INTERVAL_MS);
         backups.start();
+        legacy.start(BACKUP_INTERVAL_MS);
         points = backups.points();
         service = new BackupServiceApi(
                 process.brokerId(), broker.ledParts(coordinated), Optional.of(backups.points()), peers);
@@ -92,10 +95,8 @@ final class BrokerRestores {
                 cluster.sim().cleanup(),
                 new OffsetDelivery(broker.shareGroups(), process.member().peers(), context),
                 (saved, jumpCount) -> run.schemas().restore(cluster, broker, saved, jumpCount));
-        TakenOverKeys takenOver = new TakenOverKeys(
-                context, process.brokerId(), run.remoteSettings().topicDeleteDelayMs() + LEASE_MS);
-        loop.scheduleEvery(LOOK_MS, takenOver::sweepIfDue);
-        loop.scheduleEvery(LOOK_MS, () -> clusters.continueIfAbandoned(process.brokerId()));
+        broker.tasks().start(new TakenOverKeys(context, run.remoteSettings().topicDeleteDelayMs() + LEASE_MS));
+        broker.tasks().start(clusters.continuation());
     }
 
     RestorePoints points() {

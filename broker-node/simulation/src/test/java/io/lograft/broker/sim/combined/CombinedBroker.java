@@ -12,6 +12,7 @@ import io.lograft.broker.app.member.ImageFacts;
 import io.lograft.broker.budget.GroupBudget;
 import io.lograft.broker.cluster.BlockProducerIds;
 import io.lograft.broker.cluster.BrokerSession;
+import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.coordinator.CoordinatorTopic;
@@ -21,6 +22,7 @@ import io.lograft.broker.group.classic.ClassicGroup;
 import io.lograft.broker.group.runtime.GroupCoordinators;
 import io.lograft.broker.group.service.GroupCoordination;
 import io.lograft.broker.group.share.ShareGroup;
+import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.participant.TransactionalWrite;
 import io.lograft.broker.queue.redrive.RedriveCursor;
 import io.lograft.broker.queue.redrive.RedriveOutcome;
@@ -92,6 +94,7 @@ final class CombinedBroker {
     private final Map<InternalTopic, CoordinatorTopic> internalTopics = new EnumMap<>(InternalTopic.class);
     private final StoreCalls store;
     private final EventLoop remoteLoop;
+    private final ClusterTaskRunner tasks;
     private final RemoteLogs uploads;
     private final ProduceIntake.Environment intakes;
     private final LeaderOffsets offsets;
@@ -114,13 +117,14 @@ final class CombinedBroker {
         barrier = () -> session.barrier().thenAccept(index -> {});
 
         remoteLoop = process.threads().loop("remote", member.clocks());
+        tasks = new ClusterTaskRunner(process.brokerId(), session::image, remoteLoop, BrokerMetrics.NONE);
         BucketLease lease = new BucketLease(
                 session::registration,
                 session::image,
                 remoteLoop,
                 Duration.ofSeconds(1),
                 run.remoteSettings().topicDeleteDelayMs());
-        lease.start(run.bucket().callsOf(process));
+        tasks.start(lease.renewal(run.bucket().callsOf(process)));
         store = lease.guard(run.bucket().callsOf(process));
         loops = process.threads().loops("coordinator", 1, member.clocks());
         uploads = startUploads();
@@ -140,6 +144,10 @@ final class CombinedBroker {
         run.mistake().watchReplicas(run.world(), process);
     }
 
+    ClusterTaskRunner tasks() {
+        return tasks;
+    }
+
     StoreCalls store() {
         return store;
     }
@@ -155,7 +163,7 @@ final class CombinedBroker {
                 process.threads().workers("upload-read", Uploads.RUNNING_MAX),
                 run.world()::nextLong);
         RemoteLogs logs = new RemoteLogs(context, run.remoteSettings(), partition -> Interceptor.none());
-        logs.start();
+        logs.start(tasks);
         return logs;
     }
 

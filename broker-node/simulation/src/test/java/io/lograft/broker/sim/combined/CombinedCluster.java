@@ -168,9 +168,9 @@ final class CombinedCluster implements SimTenant {
     }
 
     /** The one that is in charge of the backups. Empty if it is down. */
-    Optional<CombinedBroker> firstLiveBroker() {
+    Optional<CombinedBroker> taskOwner() {
         return image().brokers().keySet().stream()
-                .filter(image()::isFirstLive)
+                .filter(image()::isTaskOwner)
                 .findFirst()
                 .map(id -> sim.process(id.value()))
                 .map(this::broker);

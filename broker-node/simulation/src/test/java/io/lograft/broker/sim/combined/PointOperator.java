@@ -59,7 +59,7 @@ final class PointOperator implements CombinedPart {
         Runnable commits = run.ledger().promiseOfCommits();
         Runnable schemas = run.schemas().promise();
         client.<RestorePoints.PointOutcome>operateAt(
-                cluster.firstLiveBroker(), broker -> broker.restores().points().takeNow(TIMEOUT_MS), reply -> {
+                cluster.taskOwner(), broker -> broker.restores().points().takeNow(TIMEOUT_MS), reply -> {
                     if (reply.orElse(null) instanceof RestorePoints.PointOutcome.Saved) {
                         run.tally().count(Tally.Event.POINT_TAKEN);
                         promised = before;

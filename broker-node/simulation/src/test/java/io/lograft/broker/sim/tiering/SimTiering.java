@@ -1,7 +1,9 @@
 package io.lograft.broker.sim.tiering;
 
 import io.lograft.broker.cluster.BrokerSession;
+import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.remote.RemoteLimits;
 import io.lograft.broker.remote.read.RemoteReads;
 import io.lograft.broker.remote.runtime.RemoteContext;
@@ -89,7 +91,8 @@ public final class SimTiering {
                 loop,
                 process.threads().workers("upload-read", Uploads.RUNNING_MAX),
                 world::nextLong);
-        new RemoteLogs(context, settings, partition -> new TieringMistakes(cluster, process, partition)).start();
+        new RemoteLogs(context, settings, partition -> new TieringMistakes(cluster, process, partition))
+                .start(new ClusterTaskRunner(process.brokerId(), session::image, loop, BrokerMetrics.NONE));
         return new RemoteReads(calls, CACHE_BYTES, BytePace.unlimited(), loop);
     }
 
