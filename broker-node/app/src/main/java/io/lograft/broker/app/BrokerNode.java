@@ -25,8 +25,9 @@ import io.lograft.broker.app.process.Resources;
 import io.lograft.broker.app.remote.RemoteStorage;
 import io.lograft.broker.app.remote.StorageInspection;
 import io.lograft.broker.app.security.NodeSecurity;
+import io.lograft.broker.app.services.CoordinatorServices;
 import io.lograft.broker.app.services.NodeServices;
-import io.lograft.broker.app.services.SharedServices;
+import io.lograft.broker.app.services.PartitionServices;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.cluster.UncleanElectionAlarm;
 import io.lograft.broker.concurrent.Clock;
@@ -115,7 +116,8 @@ public final class BrokerNode implements AutoCloseable {
     private final LogServiceApi logService;
     private final Endpoints endpoints;
     private final NodeServices.Parts serviceParts;
-    private final SharedServices sharedServices;
+    private final PartitionServices partitions;
+    private final CoordinatorServices coordinators;
     private final KafkaEndpoints kafka;
     private final RestEndpoint rest;
     private final NodeInsight insight;
@@ -137,7 +139,7 @@ public final class BrokerNode implements AutoCloseable {
                     new CallTargetCheck(
                             reading.config().brokerId().value(),
                             () -> node.member.session().image().clusterId()),
-                    node.sharedServices.leaderWaits(),
+                    node.partitions.leaderWaits(),
                     detail -> node.insight.scrape(detail)
                             + node.mirrors.runtime().metrics()
                             + node.schemas
@@ -157,7 +159,13 @@ public final class BrokerNode implements AutoCloseable {
             new CutOffWatch(node.member).start();
             new NodeCopyRates(node.member, node.metrics, node.balance::settings).start();
             VoterPorts.checkRaftListener(node.config);
-            node.kafka.reserve(node.serviceParts, node.sharedServices, node.security, node.fetchLoops, node.metrics);
+            node.kafka.reserve(
+                    node.serviceParts,
+                    node.partitions,
+                    node.coordinators,
+                    node.security,
+                    node.fetchLoops,
+                    node.metrics);
             VoterPorts.warnOfStaleVoters(node.config, node.grpcPort());
             node.controller.start(new ControllerNode.Bootstrap(
                     node.config.metadata().bootstrap(), node.config.metadata().foundsAlone()));
@@ -252,17 +260,28 @@ public final class BrokerNode implements AutoCloseable {
                 systemThreads.loops("codec", resources.loops(), member.clocks()),
                 systemThreads.loops("queue", resources.loops(), member.clocks()));
 
-        sharedServices =
-                SharedServices.of(serviceParts, threads, remote.reads(), this::schemaValidation, security::mayRead);
+        partitions = new PartitionServices(serviceParts, threads, remote.reads(), this::schemaValidation);
+        coordinators = new CoordinatorServices(serviceParts, partitions, threads.queue(), security::mayRead);
         schemas = new NodeRegistry(
-                serviceParts, sharedServices, security, NodeRegistry.records(ownClients, readBudget, session), fatal);
-        NodeRestores restores = new NodeRestores(serviceParts, sharedServices, remote, systemThreads, schemas.store());
+                serviceParts,
+                partitions.offsets(),
+                security,
+                NodeRegistry.records(ownClients, readBudget, session),
+                fatal);
+        NodeRestores restores =
+                new NodeRestores(serviceParts, partitions, coordinators, remote, systemThreads, schemas.store());
         Backups backups = restores.startBackups(metrics);
         storageService = new StorageInspection(remote, config.remote(), member, systemThreads)
-                .service(sharedServices.state(), sharedServices.replicas(), backups, fatal);
-        mirrors = NodeMirrors.of(serviceParts, sharedServices, schemas.store(), security.gatekeeper(), fatal);
+                .service(serviceParts.state(), partitions.replicas(), backups, fatal);
+        mirrors = NodeMirrors.of(
+                serviceParts,
+                partitions.reader().source(),
+                coordinators,
+                schemas.store(),
+                security.gatekeeper(),
+                fatal);
         balance = new NodeBalance(serviceParts, systemThreads.loop("balancer", Clock.SYSTEM));
-        insight = new NodeInsight(serviceParts, sharedServices, security, member.scrubs(), metrics, fatal);
+        insight = new NodeInsight(serviceParts, partitions, coordinators, security, member.scrubs(), metrics, fatal);
         console = new ConsoleHandler(
                 new ConsoleAccess(
                         config.operations().hasConsole(),
@@ -280,7 +299,8 @@ public final class BrokerNode implements AutoCloseable {
                 security,
                 NodeServices.of(
                         serviceParts,
-                        sharedServices,
+                        partitions,
+                        coordinators,
                         threads,
                         metrics,
                         List.of(
@@ -289,7 +309,7 @@ public final class BrokerNode implements AutoCloseable {
                                 mirrors.service(),
                                 schemas.clientService(),
                                 schemas.brokerService(),
-                                balance.service(sharedServices),
+                                balance.service(partitions.replicas()),
                                 storageService,
                                 restores.service(),
                                 restores.backupService(backups),

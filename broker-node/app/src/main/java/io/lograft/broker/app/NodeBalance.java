@@ -4,7 +4,6 @@ import io.grpc.BindableService;
 import io.lograft.broker.api.balance.BalanceServiceApi;
 import io.lograft.broker.api.balance.DiskReports;
 import io.lograft.broker.app.services.NodeServices;
-import io.lograft.broker.app.services.SharedServices;
 import io.lograft.broker.balance.BalanceEffect;
 import io.lograft.broker.balance.BalanceSettings;
 import io.lograft.broker.balance.BalanceStatus;
@@ -14,6 +13,7 @@ import io.lograft.broker.balance.runtime.BalancerRuntime;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
+import io.lograft.broker.service.LocalReplicas;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.image.ClusterImage;
@@ -55,12 +55,12 @@ final class NodeBalance implements BalancerPort {
         runtime.start();
     }
 
-    BindableService service(SharedServices shared) {
+    BindableService service(LocalReplicas replicas) {
         return new BalanceServiceApi(
-                shared.state(),
+                parts.state(),
                 parts.clientCommands(),
                 runtime,
-                new DiskReports(parts.directories(), shared.replicas()),
+                new DiskReports(parts.directories(), replicas),
                 parts.peers());
     }
 

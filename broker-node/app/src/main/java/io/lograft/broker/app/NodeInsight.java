@@ -9,8 +9,9 @@ import io.lograft.broker.api.operations.LeaderQuestions;
 import io.lograft.broker.api.operations.OperationsServiceApi;
 import io.lograft.broker.app.logging.LoggingSettings;
 import io.lograft.broker.app.security.NodeSecurity;
+import io.lograft.broker.app.services.CoordinatorServices;
 import io.lograft.broker.app.services.NodeServices;
-import io.lograft.broker.app.services.SharedServices;
+import io.lograft.broker.app.services.PartitionServices;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
@@ -69,25 +70,26 @@ final class NodeInsight implements AutoCloseable {
 
     NodeInsight(
             NodeServices.Parts parts,
-            SharedServices shared,
+            PartitionServices partitions,
+            CoordinatorServices coordinators,
             NodeSecurity security,
             Scrubs scrubs,
             MicrometerMetrics metrics,
             Consumer<Throwable> fatal) {
         this.parts = parts;
-        this.state = shared.state();
+        this.state = parts.state();
         this.metrics = metrics;
         settings = parts.settings();
-        queues = shared.queues();
+        queues = coordinators.queues();
         traffic = new TopicTraffic(parts.registry(), clock.nowMs());
         worker = new Workers("operations", 1, fatal);
         PeerCalls peers = parts.peers();
         leaders = new LeaderQuestions(
-                shared.state(), new OffsetQueries(shared.replicas(), parts.facts(), shared.offsets()), peers);
+                parts.state(), new OffsetQueries(partitions.replicas(), parts.facts(), partitions.offsets()), peers);
         PolicyGuard policies = parts.policies();
         service = new OperationsServiceApi(
                 new OperationsServiceApi.Knowledge(
-                        shared.state(), journal, settings, shared.replicas(), policies, scrubs::damaged),
+                        parts.state(), journal, settings, partitions.replicas(), policies, scrubs::damaged),
                 parts.clientCommands(),
                 security::upgradeObstacle,
                 peers,
@@ -113,7 +115,7 @@ final class NodeInsight implements AutoCloseable {
             metrics.register(
                     Metric.ENDED_TRANSACTIONS,
                     ending.name().toLowerCase(Locale.ROOT),
-                    () -> shared.transactionCoordinators().endedCount(ending));
+                    () -> coordinators.transactionCoordinators().endedCount(ending));
         }
     }
 

@@ -4,17 +4,19 @@ import io.grpc.BindableService;
 import io.lograft.broker.access.Gatekeeper;
 import io.lograft.broker.api.mirror.MirrorServiceApi;
 import io.lograft.broker.app.config.MirrorConfig;
+import io.lograft.broker.app.services.CoordinatorServices;
 import io.lograft.broker.app.services.NodeServices;
-import io.lograft.broker.app.services.SharedServices;
 import io.lograft.broker.budget.MemoryUse;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.ThreadPerTask;
-import io.lograft.broker.kafka.source.KafkaSourceCluster;
 import io.lograft.broker.mirror.runtime.GrpcMirrorPeers;
 import io.lograft.broker.mirror.runtime.MirrorContext;
+import io.lograft.broker.mirror.runtime.MirrorMetadataClient;
 import io.lograft.broker.mirror.runtime.MirrorRuntime;
+import io.lograft.broker.mirror.runtime.MirrorTargetLogs;
 import io.lograft.broker.schema.store.SchemaStore;
 import io.lograft.broker.service.AccessChanges;
+import io.lograft.broker.service.read.ReadSource;
 import java.security.SecureRandom;
 import java.util.function.Consumer;
 
@@ -25,7 +27,8 @@ record NodeMirrors(MirrorRuntime runtime, BindableService service) {
     /** To be called before the session starts. */
     static NodeMirrors of(
             NodeServices.Parts parts,
-            SharedServices shared,
+            ReadSource readSource,
+            CoordinatorServices coordinators,
             SchemaStore schemas,
             Gatekeeper gatekeeper,
             Consumer<Throwable> fatal) {
@@ -35,14 +38,10 @@ record NodeMirrors(MirrorRuntime runtime, BindableService service) {
         AccessChanges access = new AccessChanges(parts.session()::submit);
         MirrorRuntime runtime = MirrorRuntime.onThreads(
                 new MirrorContext(
-                        shared.state(),
-                        parts.topicCommands(),
-                        parts.registry(),
-                        shared.reader().source(),
-                        new GrpcMirrorPeers(shared.groups(), shared.queues(), parts.peers()),
-                        parts.peers(),
-                        source -> new KafkaSourceCluster(source, files.read(source)),
-                        registries::of,
+                        new KafkaSourceConnector(files, registries),
+                        new MirrorMetadataClient(parts.state(), parts.topicCommands()),
+                        new MirrorTargetLogs(parts.registry(), readSource),
+                        new GrpcMirrorPeers(coordinators.groups(), coordinators.queues(), parts.peers()),
                         new AuditedMirrorAccess(gatekeeper, access),
                         new MirrorContext.Settings(
                                 parts.config().topics(),

@@ -6,7 +6,6 @@ import io.lograft.broker.app.listeners.PortTakenException;
 import io.lograft.broker.app.listeners.RegistryEndpoint;
 import io.lograft.broker.app.security.NodeSecurity;
 import io.lograft.broker.app.services.NodeServices;
-import io.lograft.broker.app.services.SharedServices;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.BoundedTasks;
@@ -33,6 +32,7 @@ import io.lograft.broker.schema.store.BlockingCalls;
 import io.lograft.broker.schema.store.LedSchemaLog;
 import io.lograft.broker.schema.store.RoutedSchemaLog;
 import io.lograft.broker.schema.store.SchemaStore;
+import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.model.InternalTopic;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -64,7 +64,7 @@ final class NodeRegistry implements AutoCloseable {
     /** Listens nowhere yet. */
     NodeRegistry(
             NodeServices.Parts parts,
-            SharedServices shared,
+            LeaderOffsets offsets,
             NodeSecurity security,
             StoredRecords records,
             Consumer<Throwable> fatal) {
@@ -93,7 +93,7 @@ final class NodeRegistry implements AutoCloseable {
                         parts.peers()::channelTo),
                 Clock.SYSTEM);
         ledLog = new LedSchemaLog(
-                session::image, parts.registry(), shared.offsets(), Clock.SYSTEM, new BlockingCalls(brokerCalls));
+                session::image, parts.registry(), offsets, Clock.SYSTEM, new BlockingCalls(brokerCalls));
         SchemaWork work = new SchemaWork(new ParsedSchemas(), checks);
         reads = new RegistryReads(store, work);
         guards = new RecordGuards(store, work, new RetainedSchemas(records, Clock.SYSTEM));

@@ -9,8 +9,9 @@ import io.lograft.broker.api.restore.RestoreServiceApi;
 import io.lograft.broker.app.config.RemoteConfig;
 import io.lograft.broker.app.remote.RemoteStorage;
 import io.lograft.broker.app.remote.SchemaBackups;
+import io.lograft.broker.app.services.CoordinatorServices;
 import io.lograft.broker.app.services.NodeServices;
-import io.lograft.broker.app.services.SharedServices;
+import io.lograft.broker.app.services.PartitionServices;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.metrics.BrokerMetrics;
@@ -39,7 +40,8 @@ import java.util.concurrent.Executor;
 /** Joins a broker's backups and restores to its other parts. It starts no thread until one of them has work. */
 record NodeRestores(
         NodeServices.Parts parts,
-        SharedServices shared,
+        PartitionServices partitions,
+        CoordinatorServices coordinators,
         RemoteStorage remote,
         ThreadSource threads,
         SchemaStore schemas) {
@@ -50,7 +52,9 @@ record NodeRestores(
         RemoteConfig config = parts.config().remote();
         Executor writers = threads.workers("backup", BACKUP_THREADS);
         LeaderQuestions leaders = new LeaderQuestions(
-                shared.state(), new OffsetQueries(shared.replicas(), parts.facts(), shared.offsets()), parts.peers());
+                parts.state(),
+                new OffsetQueries(partitions.replicas(), parts.facts(), partitions.offsets()),
+                parts.peers());
         BackupContext context = new BackupContext(
                 parts.config().brokerId(),
                 parts.session()::image,
@@ -66,7 +70,7 @@ record NodeRestores(
         ShardBackups legacy = new ShardBackups(
                 context,
                 coordinated(),
-                partitions -> CompletableFuture.supplyAsync(() -> leaders.highWatermarks(partitions), writers));
+                ids -> CompletableFuture.supplyAsync(() -> leaders.highWatermarks(ids), writers));
         Backups backups = new Backups(
                 context,
                 new RestorePoints.PointSources(parts.session()::barrier, new PointPeers(parts.peers())::ask, registry),
@@ -86,7 +90,7 @@ record NodeRestores(
 
     private CoordinatedOffsets coordinated() {
         return new CoordinatedOffsets(
-                parts.coordinators()::snapshots, shared.queues()::snapshots, parts.session()::image);
+                parts.coordinators()::snapshots, coordinators.queues()::snapshots, parts.session()::image);
     }
 
     private void register(RestorePoints points, BrokerMetrics metrics) {
@@ -105,7 +109,8 @@ record NodeRestores(
     BindableService backupService(Backups backups) {
         return new BackupServiceApi(
                 parts.config().brokerId(),
-                new LedParts(parts.session()::image, coordinated(), shared.offsets(), parts.registry(), remote.logs()),
+                new LedParts(
+                        parts.session()::image, coordinated(), partitions.offsets(), parts.registry(), remote.logs()),
                 parts.config().remote().url().map(url -> backups.points()),
                 parts.peers());
     }
@@ -125,7 +130,7 @@ record NodeRestores(
                 context,
                 config.url(),
                 parts.config().storage().log().cleanup(),
-                new OffsetDelivery(shared.shareGroups(), parts.peers(), context),
+                new OffsetDelivery(coordinators.shareGroups(), parts.peers(), context),
                 (saved, jumpCount) -> CompletableFuture.runAsync(
                         () -> SchemaBackups.restore(saved, jumpCount, schemas::change), work));
         if (config.url().isPresent()) {

@@ -9,7 +9,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 
@@ -33,7 +32,7 @@ final class CommandBatches<T> {
 
     private final Executor loop;
     private final Function<List<T>, MetadataCommand> command;
-    private final Function<MetadataCommand, CompletableFuture<CommandReply>> quorum;
+    private final MetadataQuorumClient quorum;
     private final Refusals<T> refusals;
     private final Function<T, PartitionId> partition;
     private final Map<Key, Waiting<T>> waiting = new LinkedHashMap<>();
@@ -43,7 +42,7 @@ final class CommandBatches<T> {
             Executor loop,
             Function<T, PartitionId> partition,
             Function<List<T>, MetadataCommand> command,
-            Function<MetadataCommand, CompletableFuture<CommandReply>> quorum,
+            MetadataQuorumClient quorum,
             Refusals<T> refusals) {
         this.loop = loop;
         this.partition = partition;
@@ -62,7 +61,7 @@ final class CommandBatches<T> {
             Executor loop,
             Function<T, PartitionId> partition,
             Function<List<T>, MetadataCommand> command,
-            Function<MetadataCommand, CompletableFuture<CommandReply>> quorum,
+            MetadataQuorumClient quorum,
             Refusals<T> refusals) {
         return new CommandBatches<>(loop, partition, command, quorum, refusals);
     }
@@ -99,7 +98,7 @@ final class CommandBatches<T> {
                 .get(0);
         putBack(sent.subList(fitting.size(), sent.size()));
         List<Waiting<T>> now = List.copyOf(sent.subList(0, fitting.size()));
-        quorum.apply(command.apply(fitting))
+        quorum.submit(command.apply(fitting))
                 .whenComplete((reply, failure) -> loop.execute(() -> answered(now, reply, failure)));
     }
 

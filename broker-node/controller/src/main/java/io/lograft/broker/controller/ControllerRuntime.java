@@ -24,7 +24,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,7 +46,7 @@ final class ControllerRuntime implements CommittedListener {
     private final ControllerSettings settings;
     private final BrokerProbe probe;
     private final HeartbeatBarrier heartbeats;
-    private final Function<MetadataCommand, CompletableFuture<CommandReply>> commands;
+    private final MetadataQuorumClient commands;
     private final BrokerLiveness liveness;
     private final ClockSurvey clocks = new ClockSurvey();
     private final CommandBatches<IsrProposal> proposals;
@@ -71,7 +70,7 @@ final class ControllerRuntime implements CommittedListener {
             ControllerSettings settings,
             BrokerProbe probe,
             HeartbeatBarrier heartbeats,
-            Function<MetadataCommand, CompletableFuture<CommandReply>> commands) {
+            MetadataQuorumClient commands) {
         this.self = self;
         this.commands = commands;
         this.loop = loop;
@@ -119,7 +118,7 @@ final class ControllerRuntime implements CommittedListener {
     }
 
     CompletableFuture<CommandReply> submit(MetadataCommand command) {
-        return commands.apply(command);
+        return commands.submit(command);
     }
 
     /** Submits a command that no caller waits for, so a refusal goes to the log. */

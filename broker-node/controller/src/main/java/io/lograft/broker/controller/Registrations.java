@@ -17,8 +17,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 /**
  * Registers brokers, or resumes their sessions. A broker id that another process seems to hold is given away only once
@@ -28,13 +26,9 @@ final class Registrations {
     private final ControllerRuntime runtime;
     private final EventLoop loop;
     private final BrokerProbe probe;
-    private final Function<MetadataCommand, CompletableFuture<CommandReply>> quorum;
+    private final MetadataQuorumClient quorum;
 
-    Registrations(
-            ControllerRuntime runtime,
-            EventLoop loop,
-            BrokerProbe probe,
-            Function<MetadataCommand, CompletableFuture<CommandReply>> quorum) {
+    Registrations(ControllerRuntime runtime, EventLoop loop, BrokerProbe probe, MetadataQuorumClient quorum) {
         this.runtime = runtime;
         this.loop = loop;
         this.probe = probe;
@@ -124,7 +118,7 @@ final class Registrations {
                 asked.directories(),
                 !request.getHasOfflineDirectories(),
                 replaceLive);
-        quorum.apply(command).thenAccept(reply -> loop.execute(() -> answered(asked.peer(), request, reply)));
+        quorum.submit(command).thenAccept(reply -> loop.execute(() -> answered(asked.peer(), request, reply)));
     }
 
     private void answered(SessionPeer peer, SessionRequest.Register request, CommandReply reply) {

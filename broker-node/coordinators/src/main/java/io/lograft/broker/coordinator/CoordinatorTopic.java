@@ -1,5 +1,6 @@
 package io.lograft.broker.coordinator;
 
+import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.broker.transport.Destination;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.Feature;
@@ -20,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 
@@ -35,7 +35,7 @@ public final class CoordinatorTopic {
 
     private final InternalTopic topic;
     private final Supplier<ClusterImage> image;
-    private final Function<MetadataCommand, CompletableFuture<CommandReply>> controller;
+    private final CommandSubmitter controller;
     private final Settings settings;
     private final SecureRandom random = new SecureRandom();
 
@@ -48,10 +48,7 @@ public final class CoordinatorTopic {
 
     /** {@code controller} takes commands, {@code image} tells the newest metadata here. */
     public CoordinatorTopic(
-            InternalTopic topic,
-            Supplier<ClusterImage> image,
-            Function<MetadataCommand, CompletableFuture<CommandReply>> controller,
-            Settings settings) {
+            InternalTopic topic, Supplier<ClusterImage> image, CommandSubmitter controller, Settings settings) {
         this.topic = topic;
         this.image = image;
         this.controller = controller;
@@ -155,7 +152,7 @@ public final class CoordinatorTopic {
                 false);
         // Two brokers may make it at once; for the second one it is there.
         return controller
-                .apply(command)
+                .submit(command)
                 .thenApply(reply -> reply.error() == ErrorCode.TOPIC_ALREADY_EXISTS ? CommandReply.OK : reply);
     }
 }

@@ -24,4 +24,11 @@ public final class MirrorFailures {
                 ? known
                 : ofSource("the source's answer is not usable: " + cause);
     }
+
+    /** Throws a refusal as a {@link RefusedException}. */
+    public static void check(CommandReply reply) {
+        if (!reply.isOk()) {
+            throw of(reply);
+        }
+    }
 }

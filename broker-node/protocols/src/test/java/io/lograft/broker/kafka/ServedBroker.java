@@ -17,7 +17,10 @@ import io.lograft.broker.group.consumer.ConsumerGroup;
 import io.lograft.broker.group.runtime.GroupCoordinators;
 import io.lograft.broker.group.service.GroupCoordination;
 import io.lograft.broker.group.share.ShareGroup;
+import io.lograft.broker.kafka.connection.ConnectionSetup;
+import io.lograft.broker.kafka.mapping.KafkaCluster;
 import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.queue.service.DeadLetterGuard;
 import io.lograft.broker.queue.service.DeadLetterTopics;
 import io.lograft.broker.queue.service.ShareGroups;
 import io.lograft.broker.replica.ReplicaEvent;
@@ -152,52 +155,52 @@ public final class ServedBroker implements AutoCloseable {
         SettingSources settings =
                 new SettingSources(state.self(), Map.of("log.retention.ms", new SettingValue("1s", "--set")));
         GroupCoordination groups = new GroupCoordination(coordinators, offsetsTopic, barrier);
-        return new KafkaService(
-                new KafkaService.Parts(
-                        state,
-                        known -> known.id().equals(state.self())
-                                ? List.of(new BrokerAddress("localhost", 9092, ""))
-                                : known.kafkaAddresses(),
-                        new LocalReplicas(broker.registry(), this::leadership),
-                        partitions -> leaderWaits.before(partitions),
+        TransactionCoordination transactionCoordination = new TransactionCoordination(
+                transactions,
+                coordinators,
+                broker.registry(),
+                () -> CompletableFuture.completedFuture(producerIds.incrementAndGet()),
+                metadata::image);
+        TopicChanges topics = new TopicChanges(metadata::submit, TopicDefaults.STANDARD, metadata::image);
+        KafkaCluster cluster = new KafkaCluster(
+                state,
+                known -> known.id().equals(state.self())
+                        ? List.of(new BrokerAddress("localhost", 9092, ""))
+                        : known.kafkaAddresses());
+        ProduceLimits limits = new ProduceLimits(1 << 16, 1 << 20, 60_000, 60_000);
+        KafkaHandlerTable handlers = new KafkaHandlerTable(
+                        cluster, this::submit, limits, memoryBytes, BrokerMetrics.NONE)
+                .addWrites(
                         new ProduceIntake.Environment(broker.registry(), this::leadership, broker.loops()),
-                        new ProduceLimits(1 << 16, 1 << 20, 60_000, 60_000),
-                        () -> CompletableFuture.completedFuture(7L),
+                        new LocalReplicas(broker.registry(), this::leadership),
+                        new LeaderDeletions(state, broker.registry(), this::leadership, barrier))
+                .addReads(
                         broker.reader(new Cluster(), source),
                         new LeaderOffsets(broker.registry(), this::leadership, barrier, broker.loop()),
-                        new LeaderDeletions(state, broker.registry(), this::leadership, barrier),
+                        broker.loops())
+                .addCoordinators(
                         groups,
                         new ShareGroups(groups, queues),
-                        new TransactionCoordination(
-                                transactions,
-                                coordinators,
-                                broker.registry(),
-                                () -> CompletableFuture.completedFuture(producerIds.incrementAndGet()),
-                                metadata::image),
+                        transactionCoordination,
+                        () -> CompletableFuture.completedFuture(7L))
+                .addTopics(topics, settings, true)
+                .addConfigs(
+                        topics,
+                        new RuntimeChanges(metadata::submit),
+                        settings,
+                        new DeadLetterGuard(new DeadLetterTopics(metadata::image, settings, topics), queues))
+                .addClusterAdmin(
                         new PartitionChanges(state, metadata::submit),
                         new QuorumReader(
                                 new LoneVoter(),
                                 leader -> CompletableFuture.failedFuture(PeerCalls.unknown(leader.value()))),
-                        new FuzzedDirectories(),
-                        new KafkaService.Topics(
-                                new TopicChanges(metadata::submit, TopicDefaults.STANDARD, metadata::image),
-                                this::submit,
-                                true),
-                        new KafkaService.Settings(
-                                new RuntimeChanges(metadata::submit),
-                                settings,
-                                new DeadLetterTopics(
-                                        metadata::image,
-                                        settings,
-                                        new TopicChanges(metadata::submit, TopicDefaults.STANDARD, metadata::image))),
-                        new KafkaService.Security(
-                                new Mechanisms(TestAccess.logins(mode, metadata::image)),
-                                Optional.empty(),
-                                new AccessChanges(metadata::submit)),
-                        BrokerMetrics.NONE),
-                broker.loops(),
-                memoryBytes,
-                memoryBytes);
+                        new FuzzedDirectories())
+                .addSecurity(new AccessChanges(metadata::submit));
+        return new KafkaService(
+                handlers,
+                new ConnectionSetup(
+                        memoryBytes, new Mechanisms(TestAccess.logins(mode, metadata::image)), Optional.empty()),
+                partitions -> leaderWaits.before(partitions));
     }
 
     private CoordinatorTopic topic(InternalTopic topic) {

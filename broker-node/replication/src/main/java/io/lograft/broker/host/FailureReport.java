@@ -1,13 +1,12 @@
 package io.lograft.broker.host;
 
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.MetadataCommand;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
@@ -16,10 +15,7 @@ import java.util.function.LongSupplier;
  *
  * @param brokerEpoch of the broker's last registration
  */
-record FailureReport(
-        EventLoop loop,
-        Function<MetadataCommand, CompletableFuture<CommandReply>> controller,
-        LongSupplier brokerEpoch) {
+record FailureReport(EventLoop loop, CommandSubmitter controller, LongSupplier brokerEpoch) {
     static final long AGAIN_MS = 250;
 
     /** Completes once the metadata know, or the registration is outdated. Any thread. */
@@ -35,7 +31,7 @@ record FailureReport(
             return;
         }
         controller
-                .apply(new MetadataCommand.ReportDirectories(registration, failed, List.of()))
+                .submit(new MetadataCommand.ReportDirectories(registration, failed, List.of()))
                 .whenComplete((reply, failure) -> {
                     if (failure == null && reply.isOk()) {
                         known.complete(null);

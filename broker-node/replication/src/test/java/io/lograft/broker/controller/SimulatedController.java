@@ -5,8 +5,6 @@ import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.health.HealthSettings;
 import io.lograft.broker.transport.PeerChannels;
-import io.lograft.metadata.command.CommandReply;
-import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.CommittedListener;
 import io.lograft.metadata.ratis.VoterSet;
@@ -37,8 +35,7 @@ public final class SimulatedController implements ControllerServiceApi.NodeFacts
         this.session = session;
         BrokerId self = session.registration().id();
         BrokerProbe probe = new BrokerProbe(loop, peers, SETTINGS.probeTimeoutMs());
-        Function<MetadataCommand, CompletableFuture<CommandReply>> commands =
-                command -> quorum.orElseThrow().submit(command);
+        MetadataQuorumClient commands = command -> quorum.orElseThrow().submit(command);
         runtime =
                 new ControllerRuntime(self, loop, SETTINGS, probe, new HeartbeatBarrier(loop, afterArrived), commands);
         quorum.ifPresent(runtime::quorumStarted);

@@ -4,16 +4,23 @@ import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.HostPort;
 import io.lograft.broker.app.config.KafkaConfig;
 import io.lograft.broker.app.security.NodeSecurity;
+import io.lograft.broker.app.services.CoordinatorServices;
 import io.lograft.broker.app.services.NodeServices;
-import io.lograft.broker.app.services.SharedServices;
+import io.lograft.broker.app.services.PartitionServices;
+import io.lograft.broker.budget.MemoryUse;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
+import io.lograft.broker.kafka.KafkaHandlerTable;
 import io.lograft.broker.kafka.KafkaListener;
 import io.lograft.broker.kafka.KafkaService;
+import io.lograft.broker.kafka.mapping.KafkaCluster;
 import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.queue.service.DeadLetterGuard;
+import io.lograft.broker.service.AccessChanges;
 import io.lograft.broker.service.RuntimeChanges;
 import io.lograft.broker.service.SettingLimits;
+import io.lograft.broker.service.TopicChanges;
 import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.command.BrokerAddress;
@@ -78,7 +85,8 @@ public final class KafkaEndpoints implements AutoCloseable {
     /** Reserves the ports; fails with a {@link PortTakenException} for one that the configuration names. */
     public synchronized void reserve(
             NodeServices.Parts parts,
-            SharedServices services,
+            PartitionServices partitions,
+            CoordinatorServices coordinators,
             NodeSecurity security,
             EventLoopGroup readers,
             BrokerMetrics metrics)
@@ -87,32 +95,9 @@ public final class KafkaEndpoints implements AutoCloseable {
         KafkaConfig kafka = config.network().kafka();
         List<BrokerAddress> known = new ArrayList<>();
         service = new KafkaService(
-                new KafkaService.Parts(
-                        services.state(),
-                        this::addressesOf,
-                        services.replicas(),
-                        services.leaderWaits(),
-                        services.intakes(),
-                        services.limits(),
-                        services.producerIds(),
-                        services.reader(),
-                        services.offsets(),
-                        services.deletions(),
-                        services.groups(),
-                        services.shareGroups(),
-                        services.transactions(),
-                        services.changes(),
-                        services.quorum(),
-                        parts.directories(),
-                        new KafkaService.Topics(
-                                parts.topicChanges(), parts.timedTopicCommands(), kafka.createsTopics()),
-                        new KafkaService.Settings(
-                                new RuntimeChanges(parts.clientCommands(), SettingLimits.OnExcess.of(parts.settings())),
-                                parts.settings(),
-                                parts.deadLetterTopics()),
-                        security.forKafka(parts.clientCommands()),
-                        metrics),
-                readers);
+                handlers(parts, partitions, coordinators, readers, metrics),
+                security.kafkaConnections(MemoryUse.KAFKA_REQUESTS.bytesOfThisProcess()),
+                partitions.leaderWaits());
         for (KafkaConfig.Listener listener : kafka.listeners()) {
             try {
                 ReservedPort port = ReservedPort.at(Endpoints.address(listener.address()));
@@ -127,6 +112,33 @@ public final class KafkaEndpoints implements AutoCloseable {
             }
         }
         addresses = List.copyOf(known);
+    }
+
+    private KafkaHandlerTable handlers(
+            NodeServices.Parts parts,
+            PartitionServices partitions,
+            CoordinatorServices coordinators,
+            EventLoopGroup readers,
+            BrokerMetrics metrics) {
+        KafkaCluster cluster = new KafkaCluster(parts.state(), this::addressesOf);
+        long fetchBytes = MemoryUse.KAFKA_FETCHES.bytesOfThisProcess();
+        TopicChanges topics = parts.topicChanges();
+        return new KafkaHandlerTable(cluster, parts.timedTopicCommands(), partitions.limits(), fetchBytes, metrics)
+                .addWrites(partitions.intakes(), partitions.replicas(), partitions.deletions())
+                .addReads(partitions.reader(), partitions.offsets(), readers)
+                .addCoordinators(
+                        coordinators.groups(),
+                        coordinators.shareGroups(),
+                        coordinators.transactions(),
+                        coordinators.producerIds())
+                .addTopics(topics, parts.settings(), config.network().kafka().createsTopics())
+                .addConfigs(
+                        topics,
+                        new RuntimeChanges(parts.clientCommands(), SettingLimits.OnExcess.of(parts.settings())),
+                        parts.settings(),
+                        new DeadLetterGuard(parts.deadLetterTopics(), coordinators.queues()))
+                .addClusterAdmin(parts.partitionChanges(), parts.quorumReader(), parts.directories())
+                .addSecurity(new AccessChanges(parts.clientCommands()));
     }
 
     private void tolerateIfDefault(HostPort listener, IOException taken) throws PortTakenException {

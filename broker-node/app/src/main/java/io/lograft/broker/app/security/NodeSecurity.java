@@ -27,7 +27,7 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.Workers;
 import io.lograft.broker.http.UnreadResponses;
 import io.lograft.broker.http.Visitors;
-import io.lograft.broker.kafka.KafkaService;
+import io.lograft.broker.kafka.connection.ConnectionSetup;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.service.AccessChanges;
@@ -249,8 +249,8 @@ public final class NodeSecurity implements AutoCloseable {
                         .findFirst());
     }
 
-    public KafkaService.Security forKafka(CommandSubmitter controller) {
-        return new KafkaService.Security(sasl.mechanisms(), tls, new AccessChanges(controller));
+    public ConnectionSetup kafkaConnections(long requestBytes) {
+        return new ConnectionSetup(requestBytes, sasl.mechanisms(), tls);
     }
 
     /** With which the SDK calls as this broker. */

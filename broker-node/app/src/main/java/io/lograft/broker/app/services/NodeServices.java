@@ -21,6 +21,7 @@ import io.lograft.broker.api.queue.QueueFacts;
 import io.lograft.broker.api.queue.QueueRedrives;
 import io.lograft.broker.api.queue.QueueServiceApi;
 import io.lograft.broker.api.quorum.QuorumAdmin;
+import io.lograft.broker.api.quorum.QuorumMessages;
 import io.lograft.broker.api.remote.StoreSurvey;
 import io.lograft.broker.api.storage.LogDirectoryServiceApi;
 import io.lograft.broker.api.transaction.TransactionServiceApi;
@@ -36,9 +37,11 @@ import io.lograft.broker.queue.service.DeadLetterGuard;
 import io.lograft.broker.queue.service.DeadLetterTopics;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.transport.ReplicationServer;
+import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.broker.service.DeletionGuard;
 import io.lograft.broker.service.DirectoryOperations;
+import io.lograft.broker.service.PartitionChanges;
 import io.lograft.broker.service.RemoteStorageGuard;
 import io.lograft.broker.service.SettingLimits;
 import io.lograft.broker.service.SettingSources;
@@ -46,6 +49,7 @@ import io.lograft.broker.service.SpreadingSubmitter;
 import io.lograft.broker.service.TimedSubmitter;
 import io.lograft.broker.service.TopicChanges;
 import io.lograft.broker.service.policy.PolicyGuard;
+import io.lograft.broker.service.quorum.QuorumReader;
 import io.lograft.broker.transaction.runtime.TransactionCoordinators;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.model.BrokerId;
@@ -67,6 +71,10 @@ public final class NodeServices {
             ReplicationServer followers,
             Clients clients,
             DirectoryOperations directories) {
+        public ClusterState state() {
+            return NodeState.of(config, session);
+        }
+
         public ImageFacts facts() {
             return clients.facts();
         }
@@ -115,6 +123,14 @@ public final class NodeServices {
                     policies());
         }
 
+        public PartitionChanges partitionChanges() {
+            return new PartitionChanges(state(), clientCommands(), policies());
+        }
+
+        public QuorumReader quorumReader() {
+            return new QuorumReader(new QuorumFacts(this), QuorumMessages.over(peers()));
+        }
+
         public PolicyGuard policies() {
             return new PolicyGuard(config.brokerId(), settings::startedWith);
         }
@@ -147,10 +163,15 @@ public final class NodeServices {
 
     /** All services but health and reflection. */
     public static List<BindableService> of(
-            Parts parts, SharedServices shared, Threads threads, BrokerMetrics metrics, List<BindableService> others) {
+            Parts parts,
+            PartitionServices partitions,
+            CoordinatorServices coordinators,
+            Threads threads,
+            BrokerMetrics metrics,
+            List<BindableService> others) {
         BrokerSession session = parts.session();
-        NodeState state = shared.state();
-        OffsetQueries offsets = new OffsetQueries(shared.replicas(), parts.facts(), shared.offsets());
+        ClusterState state = parts.state();
+        OffsetQueries offsets = new OffsetQueries(partitions.replicas(), parts.facts(), partitions.offsets());
         MetadataWatches watches = new MetadataWatches(state, threads.metadata());
         session.addListener(watches::followRights);
         session.addListener((before, now, records) -> watches.changed());
@@ -158,43 +179,45 @@ public final class NodeServices {
         session.addListener((before, now, records) ->
                 fencing.changed(before, now, threads.metadata().clock().wallMs()));
         long heapBytesMax = Runtime.getRuntime().maxMemory();
-        ProduceBacklog backlog = new ProduceBacklog(shared.limits().inFlightBytesMax(), heapBytesMax);
+        ProduceBacklog backlog = new ProduceBacklog(partitions.limits().inFlightBytesMax(), heapBytesMax);
         backlog.watchStallsOn(threads.metadata());
-        shared.reader().buffers().reportTo(metrics);
+        partitions.reader().buffers().reportTo(metrics);
         List<BindableService> services = new ArrayList<>(parts.controller().services());
         services.addAll(List.of(
                 parts.followers(),
-                shared.transactionCoordinators().peerService(),
-                shared.queues().peerService(),
+                coordinators.transactionCoordinators().peerService(),
+                coordinators.queues().peerService(),
                 new ProduceServiceApi(
-                        new ProduceServiceApi.Environment(shared.intakes(), parts.facts(), shared.limits(), backlog),
-                        shared.producerIds()),
+                        new ProduceServiceApi.Environment(
+                                partitions.intakes(), parts.facts(), partitions.limits(), backlog),
+                        coordinators.producerIds()),
                 new FetchServiceApi(
                         new FetchSession.Environment(
-                                shared.reader(), parts.facts(), metrics, new FetchBacklog(heapBytesMax)),
+                                partitions.reader(), parts.facts(), metrics, new FetchBacklog(heapBytesMax)),
                         threads.fetch()),
                 new MetadataServiceApi(state, watches, offsets, new LogStates(state.self(), offsets, parts.peers())),
                 new AdminServiceApi(
                         state,
                         parts.topicCommands(),
                         parts.topicChanges(),
-                        new QuorumAdmin(shared.quorum(), new AskedVoters(state, parts.peers()), session::changeVoters),
-                        new LeadershipOperations(state, parts.clientCommands(), shared.changes(), fencing),
-                        new AssignmentOperations(shared.changes()),
-                        new RecordDeletions(state, shared.deletions(), parts.peers())),
+                        new QuorumAdmin(
+                                parts.quorumReader(), new AskedVoters(state, parts.peers()), session::changeVoters),
+                        new LeadershipOperations(state, parts.clientCommands(), parts.partitionChanges(), fencing),
+                        new AssignmentOperations(parts.partitionChanges()),
+                        new RecordDeletions(state, partitions.deletions(), parts.peers())),
                 new LogDirectoryServiceApi(state.self(), parts.directories(), parts.peers()),
-                new TransactionServiceApi(shared.transactions(), shared.replicas(), state, parts.facts()),
+                new TransactionServiceApi(coordinators.transactions(), partitions.replicas(), state, parts.facts()),
                 new QueueServiceApi(
-                        shared.shareGroups(),
+                        coordinators.shareGroups(),
                         new QueueFacts(state, parts.settings()),
                         parts.clientCommands(),
-                        new DeadLetterGuard(parts.deadLetterTopics(), shared.queues()),
+                        new DeadLetterGuard(parts.deadLetterTopics(), coordinators.queues()),
                         new QueueRedrives(
-                                shared.queues(),
+                                coordinators.queues(),
                                 () -> session.barrier().thenAccept(index -> {}),
-                                new CommittedRedrives(shared.groups(), parts.peers())),
+                                new CommittedRedrives(coordinators.groups(), parts.peers())),
                         threads.fetch()),
-                new GroupServiceApi(parts.coordinators(), shared.groups(), state, parts.facts())));
+                new GroupServiceApi(parts.coordinators(), coordinators.groups(), state, parts.facts())));
         services.addAll(others);
         return List.copyOf(services);
     }

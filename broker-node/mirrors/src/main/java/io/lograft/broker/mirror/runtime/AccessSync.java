@@ -6,6 +6,7 @@ import io.lograft.access.StoredPassword;
 import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.mirror.AccessMerge;
 import io.lograft.broker.mirror.CopiedAcls;
+import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.Mirror;
@@ -138,7 +139,7 @@ record AccessSync(
     private CompletableFuture<Void> submit(List<MirrorChange.CopyAccess> changes) {
         CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
         for (MirrorChange.CopyAccess change : changes) {
-            done = done.thenCompose(before -> context.access().submit(change)).thenAccept(MirrorContext::check);
+            done = done.thenCompose(before -> context.access().submit(change)).thenAccept(MirrorFailures::check);
         }
         return done;
     }

@@ -89,14 +89,14 @@ final class ChangeOverRun implements MirrorLoop.Work {
             case ChangeOverEffect.CopyOffsets copy ->
                 answer(copyAccess().thenComposeAsync(notes -> copyOffsets(copy.topics(), notes), loop));
             case ChangeOverEffect.SkipSchemaIds(int jumpCount) ->
-                answer(context.schemas()
-                        .apply(mirror.source())
+                answer(context.sources()
+                        .schemas(mirror.source())
                         .orElseThrow()
                         .skipIds(jumpCount)
                         .thenApply(done -> new ChangeOverEvent.Done()));
             case ChangeOverEffect.Submit submit -> {
                 surveyBeforeLastChange = latestSurvey;
-                answer(context.changeAll(submit.changes()).thenApply(done -> new ChangeOverEvent.Done()));
+                answer(context.metadata().changeAll(submit.changes()).thenApply(done -> new ChangeOverEvent.Done()));
             }
             case ChangeOverEffect.Wait(long ms) -> wakeAtMs = context.clock().nowMs() + ms;
             case ChangeOverEffect.Succeed success -> {

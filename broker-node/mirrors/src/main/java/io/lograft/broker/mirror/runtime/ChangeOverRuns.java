@@ -57,8 +57,9 @@ final class ChangeOverRuns {
                 asked.getFailover(),
                 context.clock().nowMs() + timeoutMs);
         ChangeOver core = new ChangeOver(
-                request, context.image(), attemptId(), context.state().self());
-        return start(context.mirror(asked.getName()), core, 0).thenApply(outcome -> response(request, outcome));
+                request, context.image(), attemptId(), context.metadata().self());
+        return start(context.metadata().mirror(asked.getName()), core, 0)
+                .thenApply(outcome -> response(request, outcome));
     }
 
     /** To be called for each new image. */
@@ -67,13 +68,13 @@ final class ChangeOverRuns {
         ClusterImage image = context.image();
         for (Mirror mirror : isClosed ? List.<Mirror>of() : image.mirrors().all()) {
             MirrorProgress progress = image.mirrors().progress(mirror.name());
-            if (ChangeOverUndo.isDueAt(context.state().self(), progress, image)
+            if (ChangeOverUndo.isDueAt(context.metadata().self(), progress, image)
                     && running.stream().noneMatch(run -> run.mirror().equals(mirror.name()))) {
                 LOG.info("undoing an unfinished promotion or failover of mirror {}", mirror.name());
                 var unused = start(
                         mirror,
                         ChangeOverUndo.ofAbandoned(
-                                progress, attemptId(), context.state().self()),
+                                progress, attemptId(), context.metadata().self()),
                         UNDO_PAUSE_MS);
             }
         }

@@ -26,6 +26,8 @@ import io.lograft.proto.v1.QueueServiceGrpc;
 import io.lograft.proto.v1.ReportCopiesRequest;
 import io.lograft.proto.v1.ReportCopiesResponse;
 import io.lograft.proto.v1.ResetQueueRequest;
+import io.lograft.proto.v1.VerifyMirrorRequest;
+import io.lograft.proto.v1.VerifyMirrorResponse;
 import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.RemoteError;
@@ -40,15 +42,20 @@ public record GrpcMirrorPeers(GroupCoordination groups, QueueCoordination queues
         implements MirrorPeers {
     private static final long REPORT_MS = 2_000;
     private static final long GROUP_MS = 10_000;
+    private static final long VERIFY_MS = 60_000;
 
     @Override
     public CompletableFuture<ReportCopiesResponse> report(BrokerId broker, String mirror) {
         return call(
-                peers,
                 new Destination.Found(broker),
                 MirrorServiceGrpc.getReportCopiesMethod(),
                 ReportCopiesRequest.newBuilder().setName(mirror).build(),
                 REPORT_MS);
+    }
+
+    @Override
+    public CompletableFuture<VerifyMirrorResponse> verify(BrokerId leader, VerifyMirrorRequest request) {
+        return call(new Destination.Found(leader), MirrorServiceGrpc.getVerifyMirrorMethod(), request, VERIFY_MS);
     }
 
     @Override
@@ -142,12 +149,12 @@ public record GrpcMirrorPeers(GroupCoordination groups, QueueCoordination queues
     }
 
     private <Q, R> CompletableFuture<R> callCoordinator(String group, MethodDescriptor<Q, R> method, Q request) {
-        return groups.find(group).thenCompose(coordinator -> call(peers, coordinator, method, request, GROUP_MS));
+        return groups.find(group).thenCompose(coordinator -> call(coordinator, method, request, GROUP_MS));
     }
 
     /** Fails with a {@link RefusedException}. */
-    static <Q, R> CompletableFuture<R> call(
-            PeerCalls peers, Destination destination, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
+    private <Q, R> CompletableFuture<R> call(
+            Destination destination, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
         return peers.askAsBroker(destination, method, request, timeoutMs).exceptionally(failure -> {
             RemoteError error = GrpcErrors.of(failure);
             throw new RefusedException(error.failure());

@@ -211,7 +211,7 @@ final class LedCopy {
 
     /** Repeats the report until the controller has it. From then on the metadata decide whether a failed copy runs. */
     private void report(MirrorChange finding) {
-        var unused = context.controller()
+        var unused = context.metadata()
                 .submit(new MetadataCommand.AlterMirror(finding))
                 .thenAcceptAsync(
                         reply -> {
@@ -239,8 +239,7 @@ final class LedCopy {
     }
 
     private Optional<OwnLog> log() {
-        return OwnLog.of(context.partitions(), key.id())
-                .filter(log -> log.view().leaderEpoch() == key.leaderEpoch());
+        return context.logs().find(key.id()).filter(log -> log.view().leaderEpoch() == key.leaderEpoch());
     }
 
     CopyStatus status() {

@@ -64,8 +64,8 @@ final class MirrorCreation {
                 .orElse(""));
         NameFilter filter = new NameFilter(unchecked.selection());
         check(unchecked);
-        context.schemas().apply(unchecked.source()).ifPresent(schemas -> MirrorContext.await(schemas.check()));
-        try (SourceCluster source = context.sources().apply(unchecked.source())) {
+        context.sources().schemas(unchecked.source()).ifPresent(schemas -> MirrorContext.await(schemas.check()));
+        try (SourceCluster source = context.sources().connect(unchecked.source())) {
             SourceView view = source.await(source.view());
             Mirror mirror = mirror(view.clusterId());
             check(mirror);
@@ -198,14 +198,15 @@ final class MirrorCreation {
             }
         });
         List<MirrorChange.CopyAccess> copies = access.changes();
-        copies.forEach(copy -> MirrorContext.check(alterAccess.apply(copy.change())));
-        MirrorContext.await(context.change(new MirrorChange.Define(mirror)));
-        MirrorContext.await(context.changeAll(takeOvers));
+        copies.forEach(copy -> MirrorFailures.check(alterAccess.apply(copy.change())));
+        MirrorContext.await(context.metadata().change(new MirrorChange.Define(mirror)));
+        MirrorContext.await(context.metadata().changeAll(takeOvers));
         if (access.scope() != FollowedAccess.Scope.NONE && context.image().supports(Feature.STANDBY_MIRRORS)) {
-            MirrorContext.await(context.change(new MirrorChange.FollowAccess(mirror, access.scope())));
+            MirrorContext.await(context.metadata().change(new MirrorChange.FollowAccess(mirror, access.scope())));
             // The entries are here already, and this stores their fingerprints.
-            MirrorContext.await(context.changeAll(
-                    copies.stream().map(MirrorCreation::withoutEntries).toList()));
+            MirrorContext.await(context.metadata()
+                    .changeAll(
+                            copies.stream().map(MirrorCreation::withoutEntries).toList()));
         }
         return MirrorContext.await(topics.apply());
     }

@@ -144,7 +144,7 @@ final class MirrorFetcher implements MirrorLoop.Work {
                     link.isReadOnly() ? led(image.topic(link.topic()).orElseThrow()) : List.<LedCopy.Key>of()) {
                 LedCopy copy = Objects.requireNonNullElseGet(
                         former.remove(key),
-                        () -> new LedCopy(context, key, loop, context.schemas().apply(mirror.source())));
+                        () -> new LedCopy(context, key, loop, context.sources().schemas(mirror.source())));
                 copies.put(key, copy);
                 boolean hasFailed =
                         link.findings().failures().containsKey(key.id().partition());
@@ -171,7 +171,7 @@ final class MirrorFetcher implements MirrorLoop.Work {
     private List<LedCopy.Key> led(TopicImage topic) {
         return topic.partitions().stream()
                 .filter(partition ->
-                        partition.leader() == context.state().self().value())
+                        partition.leader() == context.metadata().self().value())
                 .map(partition -> new LedCopy.Key(
                         new PartitionId(topic.id(), partition.partition()),
                         new TopicPartition(topic.name(), partition.partition()),
@@ -193,7 +193,7 @@ final class MirrorFetcher implements MirrorLoop.Work {
                 connectedAtMs = nowMs();
             }
         } catch (RefusedException unusable) {
-            lostSource("broker " + context.state().self() + ": " + unusable.getMessage());
+            lostSource("broker " + context.metadata().self() + ": " + unusable.getMessage());
             viewAtMs = nowMs() + FILE_RETRY_MS;
             return;
         }
@@ -331,7 +331,8 @@ final class MirrorFetcher implements MirrorLoop.Work {
                             .put(id.partition(), wallMs));
         }
         storeTimesAtMs = Long.MAX_VALUE;
-        var unused = context.changeAll(times.keySet().stream()
+        var unused = context.metadata()
+                .changeAll(times.keySet().stream()
                         .map(topic -> new MirrorChange.CaughtUp(topic, times.get(topic)))
                         .toList())
                 .whenCompleteAsync(

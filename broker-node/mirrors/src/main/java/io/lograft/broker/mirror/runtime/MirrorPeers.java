@@ -5,6 +5,8 @@ import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.ReportCopiesResponse;
+import io.lograft.proto.v1.VerifyMirrorRequest;
+import io.lograft.proto.v1.VerifyMirrorResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +18,9 @@ import java.util.concurrent.CompletableFuture;
 public interface MirrorPeers {
 
     CompletableFuture<ReportCopiesResponse> report(BrokerId broker, String mirror);
+
+    /** Has a partition's leader compare its records with those of the source. */
+    CompletableFuture<VerifyMirrorResponse> verify(BrokerId leader, VerifyMirrorRequest request);
 
     CompletableFuture<Map<PartitionId, Long>> committed(String group);
 

@@ -79,7 +79,7 @@ public final class MirrorRuntime implements AutoCloseable {
         if (isClosed || (image.mirrors().all().isEmpty() && fetchers.isEmpty())) {
             return;
         }
-        boolean isKeeper = image.isTaskOwner(context.state().self());
+        boolean isKeeper = image.isTaskOwner(context.metadata().self());
         Set<Mirror> open = image.mirrors().all().stream()
                 .filter(mirror -> mirror.state() != Mirror.State.ENDED)
                 .map(Mirror::identity)
@@ -127,7 +127,9 @@ public final class MirrorRuntime implements AutoCloseable {
 
     /** Of all mirrors if the name is empty. */
     public List<MirrorStatus> describe(String name) {
-        return (name.isEmpty() ? context.image().mirrors().all() : List.of(context.mirror(name)))
+        return (name.isEmpty()
+                        ? context.image().mirrors().all()
+                        : List.of(context.metadata().mirror(name)))
                 .stream().map(this::status).toList();
     }
 
@@ -176,20 +178,22 @@ public final class MirrorRuntime implements AutoCloseable {
     }
 
     public void alter(AlterMirrorRequest request) {
-        Mirror mirror = context.mirror(request.getName());
+        Mirror mirror = context.metadata().mirror(request.getName());
         String name = mirror.name();
-        MirrorContext.await(context.change(
-                switch (request.getAction()) {
-                    case MIRROR_ACTION_PAUSE -> new MirrorChange.Switch(name, Mirror.State.PAUSED);
-                    case MIRROR_ACTION_RESUME -> new MirrorChange.Switch(name, Mirror.State.RUNNING);
-                    case MIRROR_ACTION_DELETE -> new MirrorChange.Remove(name);
-                    case MIRROR_ACTION_THROTTLE ->
-                        new MirrorChange.SetThrottle(name, request.getThrottleBytesPerSecond());
-                    case MIRROR_ACTION_ACCESS ->
-                        new MirrorChange.FollowAccess(mirror, readableScope(mirror, request.getAccess()));
-                    case MIRROR_ACTION_UNSPECIFIED, UNRECOGNIZED ->
-                        throw new RefusedException(ErrorCode.INVALID_REQUEST, "the request names no known action");
-                }));
+        MirrorContext.await(context.metadata()
+                .change(
+                        switch (request.getAction()) {
+                            case MIRROR_ACTION_PAUSE -> new MirrorChange.Switch(name, Mirror.State.PAUSED);
+                            case MIRROR_ACTION_RESUME -> new MirrorChange.Switch(name, Mirror.State.RUNNING);
+                            case MIRROR_ACTION_DELETE -> new MirrorChange.Remove(name);
+                            case MIRROR_ACTION_THROTTLE ->
+                                new MirrorChange.SetThrottle(name, request.getThrottleBytesPerSecond());
+                            case MIRROR_ACTION_ACCESS ->
+                                new MirrorChange.FollowAccess(mirror, readableScope(mirror, request.getAccess()));
+                            case MIRROR_ACTION_UNSPECIFIED, UNRECOGNIZED ->
+                                throw new RefusedException(
+                                        ErrorCode.INVALID_REQUEST, "the request names no known action");
+                        }));
     }
 
     /** Throws unless the source tells what the scope needs. */
@@ -204,7 +208,7 @@ public final class MirrorRuntime implements AutoCloseable {
         if (scope == FollowedAccess.Scope.NONE) {
             return scope;
         }
-        try (SourceCluster source = context.sources().apply(mirror.source())) {
+        try (SourceCluster source = context.sources().connect(mirror.source())) {
             return source.await(AccessSync.read(context, mirror, source, scope)).scope();
         }
     }

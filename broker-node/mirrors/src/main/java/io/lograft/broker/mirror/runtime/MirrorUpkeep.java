@@ -126,7 +126,7 @@ final class MirrorUpkeep implements MirrorLoop.Work {
 
     /** Brings the schemas that no copied record uses yet. It runs beside the rest, which a slow registry must not delay. */
     private void copySchemas() {
-        Optional<SourceSchemas> schemas = context.schemas().apply(mirror.source());
+        Optional<SourceSchemas> schemas = context.sources().schemas(mirror.source());
         if (schemas.isPresent() && schemaCopy.isDone()) {
             schemaCopy = schemas.get()
                     .copyAll()
@@ -249,7 +249,7 @@ final class MirrorUpkeep implements MirrorLoop.Work {
                                 .groupsAtRisk()
                                 .equals(atRisk)
                 ? CompletableFuture.completedFuture(null)
-                : context.change(new MirrorChange.NameGroupsAtRisk(mirror.name(), atRisk));
+                : context.metadata().change(new MirrorChange.NameGroupsAtRisk(mirror.name(), atRisk));
     }
 
     private void start(Supplier<CompletableFuture<Void>> work, Consumer<String> onTrouble, Runnable atEnd) {

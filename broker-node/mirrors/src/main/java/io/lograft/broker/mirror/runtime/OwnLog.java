@@ -5,21 +5,18 @@ import io.lograft.broker.log.LogRead;
 import io.lograft.broker.log.ReadLimit;
 import io.lograft.broker.log.cache.ReadCache;
 import io.lograft.broker.mirror.OwnTail;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ReadView;
 import io.lograft.broker.service.OffsetAppends;
 import io.lograft.broker.service.read.ReadSource;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FutureErrors;
-import io.lograft.model.PartitionId;
 import io.lograft.record.BatchReader;
 import io.lograft.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -30,14 +27,6 @@ record OwnLog(PartitionRuntime replica, ReadView view) {
     private static final long COMMIT_MS_MAX = 30_000;
     private static final long DOWNLOAD_MS_MAX = 30_000;
     private static final int READ_BYTES = 1 << 20;
-
-    /** Empty unless the replica has taken up the leadership. */
-    static Optional<OwnLog> of(PartitionRegistry partitions, PartitionId id) {
-        return partitions
-                .find(id)
-                .map(replica -> new OwnLog(replica, replica.view()))
-                .filter(log -> log.view.isLeader());
-    }
 
     /** True if the topic is compacted, which its rules for producers tell. */
     boolean isCompacted() {

@@ -1,6 +1,7 @@
 package io.lograft.broker.mirror.runtime;
 
 import io.lograft.broker.concurrent.Futures;
+import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.OffsetCopy;
 import io.lograft.broker.mirror.QueueCopy;
 import io.lograft.model.PartitionId;
@@ -46,9 +47,10 @@ final class QueueSync {
         return context.peers()
                 .prepareQueue(queue)
                 .thenAccept(topics -> QueueCopy.requireOwnTopics(context.image(), mirror, topics))
-                .thenCompose(prepared -> context.submitAll(
-                        wanted.changeOf(context.image(), queue).stream().toList()))
-                .thenAccept(replies -> replies.forEach(MirrorContext::check))
+                .thenCompose(prepared -> context.metadata()
+                        .submitAll(
+                                wanted.changeOf(context.image(), queue).stream().toList()))
+                .thenAccept(replies -> replies.forEach(MirrorFailures::check))
                 .thenCompose(changed -> starts(queue, wanted.starts().keySet()))
                 .thenApply(wanted::resets)
                 .thenCompose(resets -> reset(queue, resets))

@@ -111,7 +111,7 @@ final class TopicSync {
             topics.add(name);
             commands.add(command);
         }));
-        return context.submitAll(commands).thenApply(replies -> refusals(topics, replies));
+        return context.metadata().submitAll(commands).thenApply(replies -> refusals(topics, replies));
     }
 
     private SortedMap<String, String> refusals(List<String> topics, List<CommandReply> replies) {

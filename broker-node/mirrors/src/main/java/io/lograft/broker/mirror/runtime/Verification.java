@@ -7,7 +7,6 @@ import io.lograft.broker.mirror.SourceAnswer;
 import io.lograft.broker.mirror.SourceBatches;
 import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.broker.mirror.SourceView;
-import io.lograft.broker.transport.Destination;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.control.TopicRules;
@@ -18,7 +17,6 @@ import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
-import io.lograft.proto.v1.MirrorServiceGrpc;
 import io.lograft.proto.v1.VerifyMirrorRequest;
 import io.lograft.proto.v1.VerifyMirrorResponse;
 import java.util.List;
@@ -30,12 +28,11 @@ import java.util.Optional;
  */
 record Verification(MirrorContext context, VerifyMirrorRequest request) {
     private static final long WORK_MS = 5_000;
-    private static final long RELAY_MS = 60_000;
     private static final int FETCH_WAIT_MS = 500;
     private static final int FETCH_BYTES = 1 << 20;
 
     VerifyMirrorResponse run() {
-        Mirror mirror = context.mirror(request.getName());
+        Mirror mirror = context.metadata().mirror(request.getName());
         ClusterImage image = context.image();
         Optional<TopicImage> topic = image.topic(request.getTopic());
         TopicLink link = topic.flatMap(found -> image.mirrors().link(found.id()))
@@ -46,21 +43,19 @@ record Verification(MirrorContext context, VerifyMirrorRequest request) {
                 .filter(found -> link.isReadOnly()
                         || found.partition() < link.endOffsets().size())
                 .orElseThrow(() -> unknown(ErrorCode.UNKNOWN_PARTITION));
-        Optional<OwnLog> log = OwnLog.of(context.partitions(), new PartitionId(link.topic(), request.getPartition()));
+        Optional<OwnLog> log = context.logs().find(new PartitionId(link.topic(), request.getPartition()));
         if (log.isPresent()) {
-            try (SourceCluster source = context.sources().apply(mirror.source())) {
+            try (SourceCluster source = context.sources().connect(mirror.source())) {
                 return compare(mirror, link, log.get(), source);
             }
         }
         if (request.getRelayed() || !partition.hasLeader()) {
             throw new RefusedException(ErrorCode.LEADER_NOT_AVAILABLE, name() + " has no leader now");
         }
-        return MirrorContext.await(GrpcMirrorPeers.call(
-                context.brokers(),
-                new Destination.Found(new BrokerId(partition.leader())),
-                MirrorServiceGrpc.getVerifyMirrorMethod(),
-                request.toBuilder().setRelayed(true).build(),
-                RELAY_MS));
+        return MirrorContext.await(context.peers()
+                .verify(
+                        new BrokerId(partition.leader()),
+                        request.toBuilder().setRelayed(true).build()));
     }
 
     private VerifyMirrorResponse compare(Mirror mirror, TopicLink link, OwnLog log, SourceCluster source) {
@@ -113,7 +108,7 @@ record Verification(MirrorContext context, VerifyMirrorRequest request) {
             return;
         }
         RecordMatch match = RecordMatch.of(
-                log.batches(context.records(), from, to),
+                log.batches(context.logs().readSource(), from, to),
                 batches.visible(),
                 new RecordMatch.Scope(from, to, log.isCompacted()));
         found.setNextOffset(to)

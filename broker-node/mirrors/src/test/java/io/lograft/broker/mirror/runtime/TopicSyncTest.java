@@ -48,14 +48,10 @@ final class TopicSyncTest {
     private final SourceView view = new SourceView("source-id", List.of(1), topics, Map.of());
     private final SourceCluster source = source();
     private final MirrorContext context = new MirrorContext(
-            new FuzzedState(metadata),
-            this::submit,
-            null,
-            null,
-            null,
-            broker -> Optional.empty(),
             address -> source,
-            mirrored -> Optional.empty(),
+            new MirrorMetadataClient(new FuzzedState(metadata), this::submit),
+            null,
+            null,
             null,
             new MirrorContext.Settings(
                     new TopicDefaults(1, 1, 1, FlushMode.COMMIT),
@@ -70,7 +66,7 @@ final class TopicSyncTest {
     @BeforeEach
     void mirrorOrders() {
         metadata.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
-        context.change(new MirrorChange.Define(FIRST)).join();
+        context.metadata().change(new MirrorChange.Define(FIRST)).join();
         offer("orders", AT_SOURCE);
         assertThat(sync(FIRST).apply().join()).isEmpty();
     }
@@ -128,7 +124,8 @@ final class TopicSyncTest {
 
     @Test
     void theWayBackSharesNothingOfAPartitionThatHadFailed() {
-        context.change(new MirrorChange.Fail(new PartitionId(orders(), 1), "the source has lost records"))
+        context.metadata()
+                .change(new MirrorChange.Fail(new PartitionId(orders(), 1), "the source has lost records"))
                 .join();
         end(3, 4);
         // The source shows its link as this cluster does.
@@ -140,7 +137,8 @@ final class TopicSyncTest {
 
     @Test
     void theWayBackKeepsACompactedTopicOnlyWhileTheSourceHasAllTombstonesSince() {
-        context.change(new MirrorChange.CaughtUp(orders(), new TreeMap<>(Map.of(0, 1_000L, 1, 2_000L))))
+        context.metadata()
+                .change(new MirrorChange.CaughtUp(orders(), new TreeMap<>(Map.of(0, 1_000L, 1, 2_000L))))
                 .join();
         end(3, 4);
         settings.putAll(LinkSettings.of(metadata.image(), orders()));
@@ -172,9 +170,11 @@ final class TopicSyncTest {
     }
 
     private void end(long first, long second) {
-        context.change(new MirrorChange.Advance(orders(), TopicLink.State.STOPPING, List.of()))
+        context.metadata()
+                .change(new MirrorChange.Advance(orders(), TopicLink.State.STOPPING, List.of()))
                 .join();
-        context.change(new MirrorChange.Advance(orders(), TopicLink.State.FAILED_OVER, List.of(first, second)))
+        context.metadata()
+                .change(new MirrorChange.Advance(orders(), TopicLink.State.FAILED_OVER, List.of(first, second)))
                 .join();
     }
 

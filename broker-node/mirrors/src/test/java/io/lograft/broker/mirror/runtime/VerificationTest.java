@@ -29,7 +29,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -67,19 +66,16 @@ final class VerificationTest {
         PartitionRegistry partitions = new PartitionRegistry();
         partitions.add(broker.replica());
         MirrorContext context = new MirrorContext(
-                new FuzzedState(metadata),
-                metadata::submit,
-                partitions,
-                ReadSource.LOCAL,
-                null,
-                id -> Optional.empty(),
                 address -> source(),
-                mirrored -> Optional.empty(),
+                new MirrorMetadataClient(new FuzzedState(metadata), metadata::submit),
+                new MirrorTargetLogs(partitions, ReadSource.LOCAL),
+                null,
                 null,
                 new MirrorContext.Settings(DEFAULTS, Map.of(), Duration.ZERO, Duration.ZERO, 0),
                 broker,
                 new Random(1)::nextLong);
-        context.change(new MirrorChange.Define(new Mirror(
+        context.metadata()
+                .change(new MirrorChange.Define(new Mirror(
                         "old",
                         new Mirror.Source("source:9092", "", "source-id"),
                         new Mirror.Selection(List.of(), List.of(), List.of()),
@@ -88,7 +84,8 @@ final class VerificationTest {
                         Mirror.State.RUNNING)))
                 .join();
         TopicId id = TieredBroker.ORDERS.topic();
-        context.change(new MirrorChange.LinkNew(
+        context.metadata()
+                .change(new MirrorChange.LinkNew(
                         TopicLink.of(id, "old", new TopicLink.Origin(AT_SOURCE, List.of("source-id"))),
                         new MetadataCommand.CreateTopic(
                                 id, "orders", 1, 0, new TreeMap<>(), DEFAULTS, 1, false, false)))

@@ -214,7 +214,7 @@ public final class ClusterRestore {
     private CompletableFuture<Optional<String>> takeOver(LogFinder finder) {
         return finder.all().thenApply(finder::obstacleToTakeOver).thenCompose(obstacle -> {
             RestoreStep finish = new RestoreStep.Finish(finished(obstacle.isEmpty(), finder.saved()));
-            return context.accepted(context.quorum().apply(new MetadataCommand.RestoreFromStorage(finish)))
+            return context.accepted(context.quorum().submit(new MetadataCommand.RestoreFromStorage(finish)))
                     .thenApply(done -> obstacle);
         });
     }
@@ -293,7 +293,7 @@ public final class ClusterRestore {
             Step step = steps.next(image());
             CompletableFuture<Void> done = switch (step) {
                 case Step.Decide(MetadataCommand command) ->
-                    context.accepted(context.quorum().apply(command));
+                    context.accepted(context.quorum().submit(command));
                 case Step.ClaimNumber(Optional<String> since) ->
                     new RestoreNumbers(context.bucket())
                             .claim(image().clusterId(), since)

@@ -3,12 +3,12 @@ package io.lograft.broker.remote.restore;
 import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.image.ClusterImage;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -16,13 +16,12 @@ import java.util.function.Supplier;
 /**
  * What restores use of the broker. Nothing in a restore blocks. Safe for use by several threads.
  *
- * @param quorum completes once this broker's image has the change, and never exceptionally
  * @param loop has the timers
  * @param work continues after each answer, as planning takes a while in a large cluster
  */
 public record RestoreContext(
         Supplier<ClusterImage> image,
-        Function<MetadataCommand, CompletableFuture<CommandReply>> quorum,
+        CommandSubmitter quorum,
         BucketReader bucket,
         EventLoop loop,
         Executor work,
@@ -42,7 +41,7 @@ public record RestoreContext(
 
     /** Gives metadata that have everything that was decided before, also through other brokers. */
     CompletableFuture<ClusterImage> currentImage() {
-        return accepted(quorum.apply(new MetadataCommand.NoOp())).thenApply(done -> image.get());
+        return accepted(quorum.submit(new MetadataCommand.NoOp())).thenApply(done -> image.get());
     }
 
     /** Fails with the quorum's refusal. */

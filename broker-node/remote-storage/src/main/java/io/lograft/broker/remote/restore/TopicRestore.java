@@ -51,7 +51,7 @@ public record TopicRestore(RestoreContext context) {
                     !before.supports(Feature.RESTORE_EPOCHS)
                             ? 0
                             : context.clock().wallMs());
-            return context.accepted(context.quorum().apply(new MetadataCommand.RestoreFromStorage(step)))
+            return context.accepted(context.quorum().submit(new MetadataCommand.RestoreFromStorage(step)))
                     .thenCompose(done -> report(chosen, name, before));
         });
     }

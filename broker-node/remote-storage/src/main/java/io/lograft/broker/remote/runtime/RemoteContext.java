@@ -5,15 +5,14 @@ import io.lograft.broker.remote.format.Downloads;
 import io.lograft.broker.remote.store.StoreCalls;
 import io.lograft.broker.remote.store.StoreException;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.FutureErrors;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -21,7 +20,6 @@ import java.util.function.Supplier;
  * What the parts of {@link RemoteLogs} use of the broker.
  *
  * @param self this broker's present registration
- * @param quorum completes once this broker's image has the change, and never exceptionally
  * @param loop owns all state of this package
  * @param logReaders read the batches for uploads, which may wait for the disk
  * @param random makes keys unique
@@ -29,7 +27,7 @@ import java.util.function.Supplier;
 public record RemoteContext(
         Supplier<BrokerRef> self,
         Supplier<ClusterImage> image,
-        Function<MetadataCommand, CompletableFuture<CommandReply>> quorum,
+        CommandSubmitter quorum,
         PartitionRegistry partitions,
         StoreCalls store,
         EventLoop loop,
@@ -47,7 +45,7 @@ public record RemoteContext(
 
     /** Fails with the quorum's message if the command is refused or not answered. */
     CompletableFuture<Void> submit(MetadataCommand command) {
-        return quorum.apply(command)
+        return quorum.submit(command)
                 .thenCompose(
                         reply -> reply.isOk() ? CompletableFuture.completedFuture(null) : failure(reply.message()));
     }

@@ -9,8 +9,10 @@ import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.broker.mirror.runtime.GrpcMirrorPeers;
 import io.lograft.broker.mirror.runtime.MirrorContext;
 import io.lograft.broker.mirror.runtime.MirrorLoop;
+import io.lograft.broker.mirror.runtime.MirrorMetadataClient;
 import io.lograft.broker.mirror.runtime.MirrorPeers;
 import io.lograft.broker.mirror.runtime.MirrorRuntime;
+import io.lograft.broker.mirror.runtime.MirrorTargetLogs;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.read.ReadSource;
 import io.lograft.broker.sim.SimProcess;
@@ -27,6 +29,8 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.ReportCopiesResponse;
+import io.lograft.proto.v1.VerifyMirrorRequest;
+import io.lograft.proto.v1.VerifyMirrorResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -65,14 +69,10 @@ final class MirrorHost implements MirrorPeers {
         this.thread = process.threads().loop("mirror", process.member().clocks());
         this.runtime = MirrorRuntime.withoutThreads(
                 new MirrorContext(
-                        new State(process.brokerId(), session),
-                        this::submit,
-                        process.member().registry(),
-                        ReadSource.LOCAL,
-                        this,
-                        id -> Optional.empty(),
                         address -> part.connect(),
-                        mirrored -> Optional.empty(),
+                        new MirrorMetadataClient(new State(process.brokerId(), session), this::submit),
+                        new MirrorTargetLogs(process.member().registry(), ReadSource.LOCAL),
+                        this,
                         null,
                         SETTINGS,
                         process.member().clocks(),
@@ -107,6 +107,11 @@ final class MirrorHost implements MirrorPeers {
     @Override
     public CompletableFuture<ReportCopiesResponse> report(BrokerId id, String mirror) {
         return call(id, other -> CompletableFuture.completedFuture(other.runtime.report(mirror)));
+    }
+
+    @Override
+    public CompletableFuture<VerifyMirrorResponse> verify(BrokerId leader, VerifyMirrorRequest request) {
+        throw new UnsupportedOperationException("a verification blocks, so the simulation starts none");
     }
 
     @Override

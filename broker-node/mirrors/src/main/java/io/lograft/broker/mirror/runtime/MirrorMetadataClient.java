@@ -1,0 +1,76 @@
+package io.lograft.broker.mirror.runtime;
+
+import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.mirror.MirrorFailures;
+import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.MirrorChange;
+import io.lograft.metadata.control.MirrorRules;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Reads and changes the metadata of the mirrors' target cluster. Safe for use by several threads. */
+public final class MirrorMetadataClient {
+    private static final int COMMANDS_AT_ONCE = 50;
+
+    private final ClusterState state;
+    private final CommandSubmitter controller;
+
+    public MirrorMetadataClient(ClusterState state, CommandSubmitter controller) {
+        this.state = state;
+        this.controller = controller;
+    }
+
+    BrokerId self() {
+        return state.self();
+    }
+
+    ClusterImage image() {
+        return state.image();
+    }
+
+    /** Returns the mirror of this name, or throws {@link RefusedException} if there is none. */
+    Mirror mirror(String name) {
+        return image().mirrors().named(name).orElseThrow(() -> MirrorFailures.of(MirrorRules.unknown(name)));
+    }
+
+    /** Submits a change. The future fails with a {@link RefusedException} if the controller refuses it. */
+    CompletableFuture<Void> change(MirrorChange change) {
+        return changeAll(List.of(change));
+    }
+
+    /** Submits all changes, and fails with the first refusal. */
+    CompletableFuture<Void> changeAll(List<? extends MirrorChange> changes) {
+        return submitAll(changes.stream()
+                        .<MetadataCommand>map(MetadataCommand.AlterMirror::new)
+                        .toList())
+                .thenAccept(replies -> replies.forEach(MirrorFailures::check));
+    }
+
+    /** Submits a command, and completes with its reply, also if that is a refusal. */
+    CompletableFuture<CommandReply> submit(MetadataCommand command) {
+        return controller.submit(command);
+    }
+
+    /** Submits the commands a few at a time, and completes with their replies in the same order. */
+    CompletableFuture<List<CommandReply>> submitAll(List<MetadataCommand> commands) {
+        List<CommandReply> replies = new ArrayList<>();
+        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+        for (int from = 0; from < commands.size(); from += COMMANDS_AT_ONCE) {
+            List<MetadataCommand> part = commands.subList(from, Math.min(commands.size(), from + COMMANDS_AT_ONCE));
+            done = done.thenCompose(before -> {
+                List<CompletableFuture<CommandReply>> pending =
+                        part.stream().map(controller::submit).toList();
+                return CompletableFuture.allOf(pending.toArray(CompletableFuture[]::new))
+                        .thenRun(() -> pending.forEach(reply -> replies.add(reply.join())));
+            });
+        }
+        return done.thenApply(all -> replies);
+    }
+}

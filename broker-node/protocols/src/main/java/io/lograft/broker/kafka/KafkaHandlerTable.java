@@ -1,0 +1,244 @@
+package io.lograft.broker.kafka;
+
+import io.lograft.broker.concurrent.EventLoopGroup;
+import io.lograft.broker.group.service.GroupCoordination;
+import io.lograft.broker.kafka.admin.ConfigDescriptions;
+import io.lograft.broker.kafka.admin.ConfigHandlers;
+import io.lograft.broker.kafka.admin.ConfigOwners;
+import io.lograft.broker.kafka.admin.LogDirHandlers;
+import io.lograft.broker.kafka.admin.PartitionHandlers;
+import io.lograft.broker.kafka.admin.RecordDeletionHandler;
+import io.lograft.broker.kafka.admin.RequestBatches;
+import io.lograft.broker.kafka.admin.TopicCreation;
+import io.lograft.broker.kafka.admin.TopicHandlers;
+import io.lograft.broker.kafka.admin.UnregisterBrokerHandler;
+import io.lograft.broker.kafka.cluster.ApiVersionsHandler;
+import io.lograft.broker.kafka.cluster.ClusterHandler;
+import io.lograft.broker.kafka.cluster.MetadataHandler;
+import io.lograft.broker.kafka.cluster.QuorumHandler;
+import io.lograft.broker.kafka.cluster.TopicDescriptions;
+import io.lograft.broker.kafka.connection.RequestHandler;
+import io.lograft.broker.kafka.fetch.EpochEndsHandler;
+import io.lograft.broker.kafka.fetch.FetchHandler;
+import io.lograft.broker.kafka.fetch.FetchMemory;
+import io.lograft.broker.kafka.fetch.OffsetsHandler;
+import io.lograft.broker.kafka.group.ConsumerGroupDescriptions;
+import io.lograft.broker.kafka.group.ConsumerHeartbeatHandler;
+import io.lograft.broker.kafka.group.CoordinatorHandler;
+import io.lograft.broker.kafka.group.GroupAdminHandlers;
+import io.lograft.broker.kafka.group.GroupOffsetHandlers;
+import io.lograft.broker.kafka.group.MembershipHandlers;
+import io.lograft.broker.kafka.group.OffsetDeletionHandler;
+import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.produce.ProduceHandler;
+import io.lograft.broker.kafka.produce.ProducerIdHandler;
+import io.lograft.broker.kafka.produce.ProducersHandler;
+import io.lograft.broker.kafka.security.AclHandlers;
+import io.lograft.broker.kafka.security.QuotaHandlers;
+import io.lograft.broker.kafka.security.ScramHandlers;
+import io.lograft.broker.kafka.share.ShareMemberHandlers;
+import io.lograft.broker.kafka.share.ShareOffsetHandlers;
+import io.lograft.broker.kafka.share.ShareRecordHandlers;
+import io.lograft.broker.kafka.transaction.TransactionAdminHandlers;
+import io.lograft.broker.kafka.transaction.TransactionHandlers;
+import io.lograft.broker.kafka.transaction.TransactionOffsetsHandler;
+import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.queue.service.DeadLetterGuard;
+import io.lograft.broker.queue.service.ShareGroups;
+import io.lograft.broker.service.AccessChanges;
+import io.lograft.broker.service.DirectoryOperations;
+import io.lograft.broker.service.LeaderDeletions;
+import io.lograft.broker.service.LocalReplicas;
+import io.lograft.broker.service.PartitionChanges;
+import io.lograft.broker.service.ProduceIntake;
+import io.lograft.broker.service.ProduceLimits;
+import io.lograft.broker.service.ProducerIds;
+import io.lograft.broker.service.RuntimeChanges;
+import io.lograft.broker.service.SettingSources;
+import io.lograft.broker.service.TimedSubmitter;
+import io.lograft.broker.service.TopicChanges;
+import io.lograft.broker.service.offset.LeaderOffsets;
+import io.lograft.broker.service.quorum.QuorumReader;
+import io.lograft.broker.service.read.PartitionReader;
+import io.lograft.broker.transaction.service.TransactionCoordination;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/**
+ * Maps each API key of Kafka's protocol to its handler. A broker adds the handlers subject by subject, each with the
+ * services that it uses, and gives the table to its {@link KafkaService}. Not thread-safe.
+ */
+public final class KafkaHandlerTable {
+    private final Map<ApiKeys, RequestHandler> handlers = new EnumMap<>(ApiKeys.class);
+    private final KafkaCluster cluster;
+    private final RequestBatches batches;
+    private final ProduceLimits limits;
+    private final FetchMemory fetchMemory;
+    private final BrokerMetrics metrics;
+    private BooleanSupplier areTransactionsAvailable = () -> false;
+
+    /**
+     * Creates an empty table.
+     *
+     * @param controller submits the metadata changes of admin requests
+     * @param fetchBytes the memory for the records of all fetches and share fetches
+     */
+    public KafkaHandlerTable(
+            KafkaCluster cluster,
+            TimedSubmitter controller,
+            ProduceLimits limits,
+            long fetchBytes,
+            BrokerMetrics metrics) {
+        this.cluster = cluster;
+        this.batches = new RequestBatches(cluster, controller, limits);
+        this.limits = limits;
+        this.fetchMemory = new FetchMemory(fetchBytes);
+        this.metrics = metrics;
+    }
+
+    public KafkaHandlerTable addWrites(
+            ProduceIntake.Environment intakes, LocalReplicas replicas, LeaderDeletions deletions) {
+        handlers.put(ApiKeys.PRODUCE, new ProduceHandler(cluster, intakes, limits));
+        handlers.put(ApiKeys.DESCRIBE_PRODUCERS, new ProducersHandler(cluster, replicas));
+        handlers.put(ApiKeys.DELETE_RECORDS, new RecordDeletionHandler(cluster, deletions, limits));
+        return this;
+    }
+
+    /** Adds fetches and offset lookups. Fetches run on {@code readers}, where they may wait for the disk. */
+    public KafkaHandlerTable addReads(PartitionReader reader, LeaderOffsets offsets, EventLoopGroup readers) {
+        handlers.put(
+                ApiKeys.FETCH,
+                new FetchHandler(new FetchHandler.Environment(cluster, reader, fetchMemory, metrics), readers));
+        handlers.put(ApiKeys.LIST_OFFSETS, new OffsetsHandler(cluster, offsets));
+        handlers.put(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new EpochEndsHandler(cluster, offsets));
+        return this;
+    }
+
+    public KafkaHandlerTable addCoordinators(
+            GroupCoordination groups,
+            ShareGroups shareGroups,
+            TransactionCoordination transactions,
+            ProducerIds producerIds) {
+        GroupAdminHandlers admin = new GroupAdminHandlers(groups, shareGroups);
+        handlers.put(ApiKeys.FIND_COORDINATOR, new CoordinatorHandler(cluster, groups, transactions));
+        handlers.put(ApiKeys.LIST_GROUPS, admin::list);
+        handlers.put(ApiKeys.DESCRIBE_GROUPS, admin::describe);
+        handlers.put(ApiKeys.DELETE_GROUPS, admin::delete);
+        addGroups(groups);
+        addShareGroups(shareGroups);
+        addTransactions(transactions, producerIds);
+        return this;
+    }
+
+    private void addGroups(GroupCoordination groups) {
+        MembershipHandlers membership = new MembershipHandlers(groups);
+        GroupOffsetHandlers offsets = new GroupOffsetHandlers(cluster, groups);
+        handlers.put(ApiKeys.JOIN_GROUP, membership::join);
+        handlers.put(ApiKeys.SYNC_GROUP, membership::sync);
+        handlers.put(ApiKeys.HEARTBEAT, membership::heartbeat);
+        handlers.put(ApiKeys.LEAVE_GROUP, membership::leave);
+        handlers.put(ApiKeys.CONSUMER_GROUP_HEARTBEAT, new ConsumerHeartbeatHandler(cluster, groups));
+        handlers.put(ApiKeys.OFFSET_COMMIT, offsets::commit);
+        handlers.put(ApiKeys.OFFSET_FETCH, offsets::fetch);
+        handlers.put(ApiKeys.OFFSET_DELETE, new OffsetDeletionHandler(cluster, groups));
+        handlers.put(ApiKeys.CONSUMER_GROUP_DESCRIBE, new ConsumerGroupDescriptions(cluster, groups));
+    }
+
+    private void addShareGroups(ShareGroups shareGroups) {
+        ShareMemberHandlers members = new ShareMemberHandlers(cluster, shareGroups);
+        ShareOffsetHandlers offsets = new ShareOffsetHandlers(cluster, shareGroups);
+        ShareRecordHandlers records = new ShareRecordHandlers(
+                new ShareRecordHandlers.Environment(cluster, shareGroups.queues(), fetchMemory, metrics));
+        handlers.put(ApiKeys.SHARE_GROUP_HEARTBEAT, members::heartbeat);
+        handlers.put(ApiKeys.SHARE_GROUP_DESCRIBE, members::describe);
+        handlers.put(ApiKeys.SHARE_FETCH, records::fetch);
+        handlers.put(ApiKeys.SHARE_ACKNOWLEDGE, records::acknowledge);
+        handlers.put(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, offsets::describe);
+        handlers.put(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, offsets::alter);
+        handlers.put(ApiKeys.DELETE_SHARE_GROUP_OFFSETS, offsets::delete);
+    }
+
+    private void addTransactions(TransactionCoordination transactions, ProducerIds producerIds) {
+        areTransactionsAvailable = transactions::isAvailable;
+        TransactionHandlers producers = new TransactionHandlers(cluster, transactions);
+        TransactionAdminHandlers tools = new TransactionAdminHandlers(cluster, transactions);
+        handlers.put(ApiKeys.INIT_PRODUCER_ID, new ProducerIdHandler(producerIds, producers));
+        handlers.put(ApiKeys.ADD_PARTITIONS_TO_TXN, producers::addPartitions);
+        handlers.put(ApiKeys.ADD_OFFSETS_TO_TXN, producers::addOffsets);
+        handlers.put(ApiKeys.TXN_OFFSET_COMMIT, new TransactionOffsetsHandler(cluster, transactions));
+        handlers.put(ApiKeys.END_TXN, producers::end);
+        handlers.put(ApiKeys.LIST_TRANSACTIONS, tools::list);
+        handlers.put(ApiKeys.DESCRIBE_TRANSACTIONS, tools::describe);
+        handlers.put(ApiKeys.WRITE_TXN_MARKERS, tools::abort);
+    }
+
+    public KafkaHandlerTable addTopics(TopicChanges changes, SettingSources sources, boolean autoCreatesTopics) {
+        TopicCreation creation = new TopicCreation(changes, batches, autoCreatesTopics);
+        TopicHandlers topics = new TopicHandlers(cluster, changes, batches, new ConfigDescriptions(cluster, sources));
+        handlers.put(ApiKeys.METADATA, new MetadataHandler(cluster, creation));
+        handlers.put(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, new TopicDescriptions(cluster));
+        handlers.put(ApiKeys.CREATE_TOPICS, topics::create);
+        handlers.put(ApiKeys.DELETE_TOPICS, topics::delete);
+        handlers.put(ApiKeys.CREATE_PARTITIONS, topics::addPartitions);
+        return this;
+    }
+
+    public KafkaHandlerTable addConfigs(
+            TopicChanges topics, RuntimeChanges changes, SettingSources sources, DeadLetterGuard deadLetters) {
+        ConfigHandlers settings = new ConfigHandlers(cluster, topics, batches, changes, sources, deadLetters);
+        handlers.put(ApiKeys.DESCRIBE_CONFIGS, new ConfigDescriptions(cluster, sources));
+        handlers.put(ApiKeys.LIST_CONFIG_RESOURCES, new ConfigOwners(cluster));
+        handlers.put(ApiKeys.ALTER_CONFIGS, settings::replace);
+        handlers.put(ApiKeys.INCREMENTAL_ALTER_CONFIGS, settings::change);
+        return this;
+    }
+
+    public KafkaHandlerTable addClusterAdmin(
+            PartitionChanges changes, QuorumReader quorum, DirectoryOperations logDirectories) {
+        PartitionHandlers partitions = new PartitionHandlers(cluster, changes, batches);
+        LogDirHandlers directories = new LogDirHandlers(cluster, logDirectories);
+        handlers.put(ApiKeys.DESCRIBE_CLUSTER, new ClusterHandler(cluster));
+        handlers.put(ApiKeys.UNREGISTER_BROKER, new UnregisterBrokerHandler(changes));
+        handlers.put(ApiKeys.DESCRIBE_QUORUM, new QuorumHandler(quorum));
+        handlers.put(ApiKeys.ELECT_LEADERS, partitions::elect);
+        handlers.put(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, partitions::reassign);
+        handlers.put(ApiKeys.LIST_PARTITION_REASSIGNMENTS, partitions::listMoves);
+        handlers.put(ApiKeys.DESCRIBE_LOG_DIRS, directories::describe);
+        handlers.put(ApiKeys.ALTER_REPLICA_LOG_DIRS, directories::move);
+        return this;
+    }
+
+    public KafkaHandlerTable addSecurity(AccessChanges changes) {
+        AclHandlers rules = new AclHandlers(cluster, changes);
+        ScramHandlers passwords = new ScramHandlers(cluster, changes);
+        QuotaHandlers quotas = new QuotaHandlers(cluster, changes);
+        handlers.put(ApiKeys.SASL_HANDSHAKE, call -> call.connection().signIn().handshake(call));
+        handlers.put(
+                ApiKeys.SASL_AUTHENTICATE, call -> call.connection().signIn().authenticate(call));
+        handlers.put(ApiKeys.DESCRIBE_ACLS, rules::describe);
+        handlers.put(ApiKeys.CREATE_ACLS, rules::create);
+        handlers.put(ApiKeys.DELETE_ACLS, rules::delete);
+        handlers.put(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, passwords::describe);
+        handlers.put(ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, passwords::alter);
+        handlers.put(ApiKeys.DESCRIBE_CLIENT_QUOTAS, quotas::describe);
+        handlers.put(ApiKeys.ALTER_CLIENT_QUOTAS, quotas::alter);
+        return this;
+    }
+
+    KafkaCluster cluster() {
+        return cluster;
+    }
+
+    /** Returns the added handlers, and that of {@code ApiVersions}, which announces them. */
+    Map<ApiKeys, RequestHandler> toMap() {
+        Set<ApiKeys> served = EnumSet.of(ApiKeys.API_VERSIONS);
+        served.addAll(handlers.keySet());
+        Map<ApiKeys, RequestHandler> all = new EnumMap<>(handlers);
+        all.put(ApiKeys.API_VERSIONS, new ApiVersionsHandler(cluster, Set.copyOf(served), areTransactionsAvailable));
+        return all;
+    }
+}
