@@ -24,7 +24,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.AppInfoParser;
 
-/** Runs the cases of a subject, or writes the manual from saved results. {@code bench/run --help} has the arguments. */
+/**
+ * The benchmark's entry point. It runs the cases of a subject, or regenerates the manual's pages from saved results.
+ * {@code bench/run --help} lists the arguments.
+ */
 public final class BenchMain {
     private static final Path HOME = Path.of(System.getProperty("lograft.home", "."));
     private static final String UNFIT =
@@ -56,7 +59,7 @@ public final class BenchMain {
         ManualPages.write(HOME, samples);
     }
 
-    /** Returns whether every case has its figures. */
+    /** Runs the cases, and returns whether all succeeded. */
     private static boolean measure(String subject, BenchOptions options) throws Exception {
         CaseCatalog catalog = new CaseCatalog(options);
         List<BenchCase> cases = options.select(Stream.of(subject.split(",", -1))

@@ -4,7 +4,7 @@ import io.lograft.model.SettingUnit;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Bytes per second in an option, written as in a setting: 1048576, 10MB or 10MB/s. Pure. */
+/** Parses a CLI option in bytes per second, written as in a setting: 1048576, 10MB or 10MB/s. Pure. */
 public final class ByteRate implements ITypeConverter<Long> {
     @Override
     public Long convert(String text) {

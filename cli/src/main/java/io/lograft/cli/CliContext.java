@@ -15,15 +15,15 @@ import java.util.function.Consumer;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * The global options and the streams of a command.
+ * The global options and output streams of a CLI command, and its way to connect to the cluster.
  *
- * @param choice the cluster to ask
- * @param given credentials that count instead of those in {@link #security}
- * @param format how to print
- * @param tool what one of Kafka's tools prints instead
- * @param out results
- * @param err progress, notes and errors
- * @param end for commands that have to finish something when a signal ends the process
+ * @param choice selects the cluster
+ * @param given credentials that override those in {@link #security}
+ * @param format the output format
+ * @param tool overrides the format when the command runs as one of Kafka's tools
+ * @param out for results
+ * @param err for progress, notes and errors
+ * @param end lets the command finish its work when a signal ends the process
  * @param beforeConnecting prints notes about the cluster and the credentials
  */
 public record CliContext(
@@ -43,7 +43,7 @@ public record CliContext(
         return ((Main) spec.root().userObject()).context();
     }
 
-    /** The brokers to ask first, {@code HOST:PORT,…}. */
+    /** Returns the bootstrap brokers, as {@code HOST:PORT,…}. */
     public String bootstrap() {
         return choice.bootstrap();
     }
@@ -63,29 +63,31 @@ public record CliContext(
         return choice.bootstrapOption().or(choice::profileOption).isPresent();
     }
 
-    /** Connects to the cluster; throws CliFailure with USAGE for addresses that are none. The caller closes it. */
+    /** Connects to the cluster. The caller closes the client. Throws CliFailure with USAGE for a malformed address. */
     public Lograft connect() {
         return connect(bootstrap(), credentials());
     }
 
-    /** The same without a context. */
+    /** Connects to these bootstrap brokers with the CLI's timeouts. */
     public static Lograft connect(String bootstrap, Credentials credentials) {
         return Lograft.connect(
                 options(bootstrap).withRequestTimeout(REQUEST_TIMEOUT).withConnectTimeout(CONNECT_TIMEOUT),
                 credentials);
     }
 
-    /** The same with the SDK's own timeouts, for runs that measure what applications get. */
+    /** Connects with the SDK's default timeouts, for runs that measure what applications get. */
     public Lograft connectWithSdkTimeouts() {
         return Lograft.connect(options(bootstrap()), credentials());
     }
 
-    /** A command that begins with {@code lograft}, with options if it would else ask another cluster. */
+    /**
+     * Adds the options that select this cluster, if any are needed, to a command line that begins with {@code lograft}.
+     */
     public String againstThisCluster(String command) {
         return "lograft" + choice.options() + command.substring("lograft".length());
     }
 
-    /** By {@code --security} or the profile. Every way to connect asks for them. */
+    /** Returns the credentials, normally from {@code --security} or the profile. Every way to connect calls this. */
     public Credentials credentials() {
         Credentials credentials =
                 given.or(() -> security().map(Credentials::of)).orElseGet(Credentials::none);
@@ -93,7 +95,7 @@ public record CliContext(
         return credentials;
     }
 
-    /** Throws CliFailure with USAGE for addresses that are none. */
+    /** Throws CliFailure with USAGE for a malformed address. */
     public static void checkBootstrap(String bootstrap) {
         options(bootstrap);
     }
@@ -106,13 +108,13 @@ public record CliContext(
         }
     }
 
-    /** Fails at once where no broker answers or the topic does not exist, instead of waiting for either. */
+    /** Fails at once if no broker responds or the topic does not exist, instead of waiting for either. */
     public void checkTopic(Lograft cluster, String topic) {
         if (cluster.admin().listTopics().stream()
                 .noneMatch(listed -> listed.name().equals(topic))) {
             try {
-                // The list leaves out topics that the user may not see; a question by name tells that from a missing
-                // topic.
+                // The list omits topics that the user may not see. Describing the topic distinguishes that from a
+                // missing topic.
                 cluster.admin().describeTopic(topic);
             } catch (LograftException refused) {
                 throw refused.code() != ErrorCode.UNKNOWN_TOPIC
@@ -122,7 +124,7 @@ public record CliContext(
         }
     }
 
-    /** A partition that the user named; throws with UNKNOWN_PARTITION for a number that none can have. */
+    /** Returns the partition that the user named. Throws with UNKNOWN_PARTITION for a negative number. */
     public static TopicPartition partition(String topic, int number) {
         if (number < 0) {
             throw new LograftException(
@@ -131,12 +133,15 @@ public record CliContext(
         return new TopicPartition(topic, number);
     }
 
-    /** For streams of records, and for work that the broker's code prints. Other commands print a {@link Result}. */
+    /**
+     * Returns whether the output is JSON. Only commands that stream records or print through the broker's code need
+     * this; the others print a {@link Result}.
+     */
     public boolean isJson() {
         return format == OutputFormat.JSON;
     }
 
-    /** Where questions and progress go: to the output, unless a program reads that. */
+    /** Returns the stream for prompts and progress: stdout, or stderr if the output is JSON. */
     public PrintStream forPeople() {
         return isJson() ? err : out;
     }

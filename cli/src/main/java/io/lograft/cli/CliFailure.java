@@ -1,8 +1,8 @@
 package io.lograft.cli;
 
-/** A command cannot go on; becomes the one line {@code error: CODE: message} and exit status 1, of wrong usage 2. */
+/** Ends a CLI command with the line {@code error: CODE: message}. The exit status is 1, or 2 for a usage error. */
 public final class CliFailure extends RuntimeException {
-    /** Code of a command line that makes no sense. */
+    /** The code for an invalid command line. */
     public static final String USAGE = "USAGE";
 
     private static final long serialVersionUID = 1L;

@@ -11,13 +11,13 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Which cluster a command asks, and with which credentials. The first of these counts:
+ * Resolves which cluster a CLI command connects to, and with which credentials. In order of precedence:
  *
  * <ol>
  *   <li>{@code --bootstrap} and {@code --security}
- *   <li>{@code --profile}, beside which the variables are ignored
+ *   <li>{@code --profile}, which disables the environment variables
  *   <li>{@code LOGRAFT_PROFILE}, unless an option names an address
- *   <li>the other variables
+ *   <li>the other environment variables
  *   <li>the profile in use, unless an address is named, so that its credentials go to no other cluster
  *   <li>{@code localhost:7400}, without credentials
  * </ol>
@@ -42,7 +42,10 @@ public record ClusterChoice(
         return variable(environment, "LOGRAFT_PROFILE");
     }
 
-    /** A variable that is empty is one that was not set: compose files pass on ${NAME:-} so. */
+    /**
+     * Reads an environment variable. An empty one counts as unset, because compose files pass unset variables as
+     * ${NAME:-}.
+     */
     private static Optional<String> variable(Map<String, String> environment, String name) {
         return Optional.ofNullable(environment.get(name)).filter(value -> !value.isBlank());
     }
@@ -65,7 +68,7 @@ public record ClusterChoice(
                 .or(() -> profile().flatMap(Profile::security));
     }
 
-    /** The profile that counts for this command. */
+    /** Returns the profile that applies to this command. */
     private Optional<Profile> profile() {
         if (profileName().isPresent()) {
             return profileName().map(profiles.get()::named);
@@ -77,7 +80,7 @@ public record ClusterChoice(
         return profileOption.isPresent() || !namesAddress();
     }
 
-    /** That profile, if the command line does not show it. */
+    /** Returns the profile that applies, unless {@code --profile} named it. */
     public Optional<Profile> unnamedProfile() {
         return profileOption.isPresent() ? Optional.empty() : profile();
     }
@@ -100,7 +103,7 @@ public record ClusterChoice(
         return bootstrapOption.or(() -> bootstrapVariable(environment)).isPresent();
     }
 
-    /** The options with which another command asks the same cluster, each after a space. */
+    /** Returns the options that point another command at the same cluster, each preceded by a space. */
     String options() {
         String profile = profileOption
                 .map(name -> " --profile " + TerminalText.shellWord(name))
@@ -118,7 +121,7 @@ public record ClusterChoice(
                 : profile + " --bootstrap " + TerminalText.shellWord(bootstrap());
     }
 
-    /** Whether a command that names no cluster asks this broker of this machine. */
+    /** Returns whether this local address is a bootstrap broker of commands that name no cluster. */
     public boolean isUsual(String localAddress) {
         if (profileVariable(environment).isPresent()) {
             return false;
@@ -128,7 +131,7 @@ public record ClusterChoice(
         return List.of(usual.replace("localhost:", "127.0.0.1:").split(",", -1)).contains(localAddress);
     }
 
-    /** What to tell a user if no broker listens at the address. */
+    /** Returns the error message for a refused connection, with advice. */
     String noBrokerAdvice() {
         String start = "no broker answers at " + bootstrap();
         if (bootstrapOption.isPresent()) {

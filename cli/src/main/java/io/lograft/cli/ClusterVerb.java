@@ -8,7 +8,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** A verb that talks to the cluster: gets a connection, which is closed when it returns. */
+/**
+ * The superclass of CLI commands that need a cluster. It connects, runs the command, prints the result and closes the
+ * connection.
+ */
 public abstract class ClusterVerb implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
@@ -25,7 +28,7 @@ public abstract class ClusterVerb implements Callable<Integer> {
     /** Runs the command. A {@link LograftException} becomes the line of an error and exit status 1. */
     protected abstract Result run(CliContext context, Lograft cluster) throws InterruptedException, IOException;
 
-    /** The end of a command line that makes no sense. */
+    /** Creates the exception for an invalid command line. */
     protected final ParameterException wrongUsage(String message) {
         return new ParameterException(spec.commandLine(), message);
     }

@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code completion}: a script by which a shell completes these commands. */
+/** {@code completion}: prints a tab completion script for bash and zsh. */
 @Command(
         name = "completion",
         description = "Print a script for bash and zsh that completes commands and options.",

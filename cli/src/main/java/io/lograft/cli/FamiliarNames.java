@@ -9,8 +9,8 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * Accepts the names of Kafka's tools where they mean the same: {@code --bootstrap-server} for {@code --bootstrap},
- * {@code --topic T} for the argument T. A command's own options come first.
+ * Lets CLI commands accept the option names of Kafka's tools: {@code --bootstrap-server} for {@code --bootstrap}, and
+ * {@code --topic T} for the argument T. A command's own options take precedence.
  */
 final class FamiliarNames {
     private static final Map<String, String> OPTIONS = Map.of(
@@ -21,13 +21,13 @@ final class FamiliarNames {
             "--compression-codec", "--compression",
             "--request-required-acks", "--acks");
 
-    /** Options that are an argument here, with the labels that it has. */
+    /** Kafka's options that are positional arguments here, with the labels of those arguments. */
     private static final Map<String, Set<String>> ARGUMENTS =
             Map.of("--topic", Set.of("TOPIC", "NAME"), "--group", Set.of("GROUP"), "--partition", Set.of("PARTITION"));
 
     private FamiliarNames() {}
 
-    /** The same command line in the names of these commands. */
+    /** Rewrites a command line to use Lograft's option names. */
     static String[] translate(String[] args, CommandSpec root) {
         List<String> translated = new ArrayList<>();
         List<String> second = new ArrayList<>();

@@ -8,8 +8,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 
 /**
- * Puts the failure of a file operation into words. The exceptions of the JDK have the cause in their type, and often
- * only a path as text.
+ * Turns an IOException into a readable message. The JDK's exceptions carry the cause in their type, and often only a
+ * path as text.
  */
 public final class FileTrouble {
     private FileTrouble() {}

@@ -5,8 +5,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets a command finish when Ctrl-C or SIGTERM ends the process: the process waits until the command has printed all
- * that it has to say. One thread, but for the one that the signal starts.
+ * Delays the process's exit on Ctrl-C or SIGTERM until the CLI command has printed its output. Used by one thread,
+ * apart from the shutdown hook.
  */
 public final class GracefulExit implements AutoCloseable {
     private static final Duration LAST_WORDS = Duration.ofSeconds(3);
@@ -43,7 +43,7 @@ public final class GracefulExit implements AutoCloseable {
         }
     }
 
-    /** The command has printed everything. */
+    /** Signals that the command has printed everything, so the process may exit. */
     @Override
     public void close() {
         isOver.countDown();

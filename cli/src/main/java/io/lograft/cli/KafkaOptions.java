@@ -9,8 +9,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * Takes from {@code KAFKA_OPTS} where the files of JAAS and Kerberos are, as Kafka's scripts are told that way. The other
- * options are for Kafka's JVM, and may name agents and classes that are not here.
+ * Reads the JAAS and Kerberos system properties from the environment variable {@code KAFKA_OPTS}, as Kafka's scripts
+ * do. Its other options are ignored, because they may name agents and classes that only Kafka's JVM has.
  */
 public final class KafkaOptions {
     private static final String VARIABLE = "KAFKA_OPTS";
@@ -21,19 +21,19 @@ public final class KafkaOptions {
 
     private KafkaOptions() {}
 
-    /** Sets them as system properties, unless the JVM was started with them. */
+    /** Sets the JAAS and Kerberos system properties, unless the JVM was started with them. */
     public static void applyToCommand(Map<String, String> environment) {
         properties(environment.getOrDefault(VARIABLE, "")).forEach(System.getProperties()::putIfAbsent);
     }
 
-    /** The same without the JAAS file, which a broker does not read. */
+    /** Sets the Kerberos system properties, unless they are set already. A broker does not read the JAAS file. */
     public static void applyToBroker(Map<String, String> environment) {
         Map<String, String> properties = properties(environment.getOrDefault(VARIABLE, ""));
         properties.remove(JAAS_FILE);
         properties.forEach(System.getProperties()::putIfAbsent);
     }
 
-    /** Names the other options without their values, which may be passwords. */
+    /** Returns a note that lists the ignored options. It omits their values, which may be passwords. */
     public static List<String> notesOfCommand(Map<String, String> environment) {
         String rest =
                 ABOUT_SIGNING_IN.matcher(environment.getOrDefault(VARIABLE, "")).replaceAll("");

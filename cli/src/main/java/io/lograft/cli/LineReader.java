@@ -24,10 +24,9 @@ public final class LineReader {
     }
 
     /**
-     * Reads lines of an input that may end too early.
+     * Creates a reader for an input that may be cut off.
      *
-     * @param isCutOff asked at the end of the input: whether there would be more, so that a last line without its end
-     *     is no line
+     * @param isCutOff called at the end of the input; if true, an unterminated last line is dropped
      */
     public LineReader(InputStream in, BooleanSupplier isCutOff) {
         this.in = in;
@@ -67,7 +66,10 @@ public final class LineReader {
         return count;
     }
 
-    /** Bytes behind the last line; at the end of the input, those of a line that was cut off. */
+    /**
+     * Returns the number of buffered bytes after the last line. At the end of the input, they belong to a line that was
+     * cut off.
+     */
     public int restBytes() {
         return end - start;
     }

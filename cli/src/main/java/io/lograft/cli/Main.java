@@ -59,9 +59,11 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * The command {@code lograft}. Exit status: 0 done, 1 failed (one line {@code error: CODE: why} on stderr), 2 wrong
- * usage. Most commands extend {@link ClusterVerb} and return a {@link Result}. The others implement {@code
- * Callable<Integer>}, and ask {@link CliContext#of} for the rest.
+ * The entry point of the {@code lograft} CLI. The exit status is 0 for success, 1 for failure (with one line
+ * {@code error: CODE: why} on stderr), and 2 for a usage error.
+ *
+ * <p>Most commands extend {@link ClusterVerb} and return a {@link Result}. The others implement
+ * {@code Callable<Integer>} and use {@link CliContext#of}.
  */
 @Command(
         name = "lograft",
@@ -75,7 +77,7 @@ public final class Main implements Callable<Integer> {
     public static final int DONE = 0;
     static final int FAILED = 1;
     static final int WRONG_USAGE = 2;
-    /** The one that has to know all others. */
+    /** The only command that needs all other commands to be built. */
     private static final String COMPLETION = "completion";
 
     @Option(
@@ -130,7 +132,7 @@ public final class Main implements Callable<Integer> {
         this.end = end;
     }
 
-    /** All nouns. Only the ones that a command line may need are built. */
+    /** Returns a factory for each top-level command, so that only those that a command line needs are built. */
     static Map<String, Supplier<Object>> nouns() {
         Map<String, Supplier<Object>> nouns = new LinkedHashMap<>();
         nouns.put("topic", TopicCommand::new);
@@ -165,7 +167,7 @@ public final class Main implements Callable<Integer> {
         runAndExit(args, TableEngine.MISSING);
     }
 
-    /** The whole life of the process, for a main class that brings the worker of {@code table run}. */
+    /** Runs the command line and exits the JVM. The calling main class supplies the engine for {@code table run}. */
     public static void runAndExit(String[] args, TableEngine tables) {
         ProcessLocale.useEnglish();
         PrintStream err = new PrintStream(System.err, true, StandardCharsets.UTF_8);
@@ -179,7 +181,7 @@ public final class Main implements Callable<Integer> {
         System.exit(status);
     }
 
-    /** The worker that this process has, for a command of it. */
+    /** Returns the table engine of this process. */
     public static TableEngine tablesOf(CommandSpec command) {
         return ((Main) command.root().userObject()).tables;
     }
@@ -190,9 +192,9 @@ public final class Main implements Callable<Integer> {
     }
 
     /**
-     * The same for Kafka's tools.
+     * Runs one command line on behalf of one of Kafka's tools, and returns its exit status.
      *
-     * @param credentials count instead of a directory's
+     * @param credentials override those of a security directory
      */
     public static int run(
             String[] args,
@@ -263,7 +265,7 @@ public final class Main implements Callable<Integer> {
                 commandLine.addSubcommand(noun, command.get());
             }
         });
-        // Credentials come from Kafka's commands, which know no files of arguments.
+        // Only Kafka's tools pass credentials, and those tools do not support argument files.
         commandLine.setExpandAtFiles(credentials.isEmpty());
         // "table" is a noun, and also a value of --output.
         commandLine.setAllowSubcommandsAsOptionParameters(true);
@@ -282,13 +284,15 @@ public final class Main implements Callable<Integer> {
         return parsed.commandSpec();
     }
 
-    /** No noun: that is wrong usage. */
+    /** Fails with a usage error, because no subcommand was given. */
     @Override
     public Integer call() {
         throw new ParameterException(spec.commandLine(), "a command is missing");
     }
 
-    /** The words for the parser. It reads {@code @FILE} as a file of arguments, and takes one @ off {@code @@TEXT}. */
+    /**
+     * Prepares the arguments for picocli, which reads {@code @FILE} as an argument file and unescapes {@code @@TEXT}.
+     */
     private static String[] words(String[] args, CommandLine commandLine) {
         String[] words = FamiliarNames.translate(asked(args), commandLine.getCommandSpec());
         boolean isForProgram = false;
@@ -305,7 +309,7 @@ public final class Main implements Callable<Integer> {
         return words;
     }
 
-    /** {@code help topic create} is {@code topic create --help}. */
+    /** Rewrites {@code help topic create} to {@code topic create --help}. */
     private static String[] asked(String[] args) {
         if (args.length == 0 || !args[0].equals("help")) {
             return args;
@@ -313,7 +317,7 @@ public final class Main implements Callable<Integer> {
         return Stream.concat(Stream.of(args).skip(1), Stream.of("--help")).toArray(String[]::new);
     }
 
-    /** In the words here or in Kafka's numbers. */
+    /** Parses acks, given as a name or as Kafka's number. */
     private static Acks acks(String text) {
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "all", "-1" -> Acks.ALL;
@@ -323,7 +327,7 @@ public final class Main implements Callable<Integer> {
         };
     }
 
-    /** The brokers of one of Kafka's tools that names none. */
+    /** Returns the bootstrap brokers for a Kafka tool whose command line names none. */
     public static String usualBootstrap(Map<String, String> environment) {
         if (ClusterChoice.profileVariable(environment).isPresent()) {
             throw new CliFailure(
@@ -397,7 +401,10 @@ public final class Main implements Callable<Integer> {
         return new CliFailure(failure.code().name(), failure.message());
     }
 
-    /** Commands also connect to other clusters, and to brokers that the cluster has named. */
+    /**
+     * Returns whether a bootstrap broker refused the connection. Commands also connect to other clusters and to
+     * discovered brokers, which do not count.
+     */
     private boolean isNoBrokerListening(Failure failure) {
         return credentials.isEmpty()
                 && failure.remedy() == Failure.Remedy.START_BROKER

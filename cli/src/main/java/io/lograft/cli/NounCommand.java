@@ -5,7 +5,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** A noun of the command line, which does nothing without a verb. */
+/**
+ * The superclass of CLI commands that only group subcommands, such as {@code topic}. Running one without a subcommand
+ * is a usage error.
+ */
 public abstract class NounCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;

@@ -20,7 +20,7 @@ public final class OwnerFile {
         directoryOf(file);
     }
 
-    /** A temporary file has mode 600 from the first moment. */
+    /** Replaces the file atomically, through a temporary file that has mode 600 from its creation. */
     public static void write(Path file, byte[] content) throws IOException {
         Path partial = Files.createTempFile(directoryOf(file), file.getFileName() + ".", ".partial");
         try {

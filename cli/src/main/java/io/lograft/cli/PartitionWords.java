@@ -5,14 +5,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Lets {@code orders:3} name a partition in every command, however that command takes topic and number. Pure. */
+/** Expands the CLI shorthand {@code orders:3} into the topic and partition arguments that a command expects. Pure. */
 final class PartitionWords {
     /** No topic's name has a colon. */
     private static final Pattern PARTITION = Pattern.compile("(--topic=[^:]+|[^-:][^:]*):([0-9]{1,9})");
 
     private PartitionWords() {}
 
-    /** The words that stand for the name of a topic or of a partition in this command. */
+    /** Returns the expanded arguments, or the argument unchanged if it is no shorthand for this command. */
     static List<String> of(String word, CommandSpec command) {
         Matcher parts = PARTITION.matcher(word);
         if (!parts.matches()) {

@@ -7,7 +7,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
-/** How a command waits: it polls within a time limit, which starts again whenever there is progress. For one thread. */
+/**
+ * Limits how long a CLI command polls or retries. The caller resets the deadline whenever there is progress. Not
+ * thread-safe.
+ */
 public final class Patience {
     private static final Duration OUTAGE_MAX = Duration.ofSeconds(60);
     private static final Duration LEFT_MIN = Duration.ofMillis(1);
@@ -27,21 +30,21 @@ public final class Patience {
         this(limit, System::nanoTime);
     }
 
-    /** The same with another clock, in nanoseconds. */
+    /** Starts now, on the given nanosecond clock. */
     public Patience(Duration limit, LongSupplier clockNs) {
         this.limit = limit;
         this.clockNs = clockNs;
         this.sinceNs = clockNs.getAsLong();
     }
 
-    /** For work whose end the user waits for, however long it takes. */
+    /** Returns a deadline that never expires. */
     public static Patience unlimited() {
         return new Patience(ChronoUnit.FOREVER.getDuration());
     }
 
     /**
-     * Asks a cluster that has answered before. It keeps asking through an outage of up to a minute, because the work
-     * that the command waits for goes on after it.
+     * Sends a request to a cluster that has responded before. It retries through an outage of up to a minute, because
+     * the awaited work continues afterwards.
      */
     public static <T> T throughOutage(Question<T> question) throws InterruptedException {
         return new Patience(OUTAGE_MAX).retrying(question, Patience::isOutage);
@@ -65,7 +68,10 @@ public final class Patience {
         return true;
     }
 
-    /** Asks again after each failure that may pass. Throws the last failure once the time is over. */
+    /**
+     * Sends the request, and retries after each retriable failure. Throws the last failure once the deadline has
+     * expired.
+     */
     public <T> T retrying(Question<T> question, Predicate<LograftException> mayPass) throws InterruptedException {
         while (true) {
             try {
@@ -87,7 +93,7 @@ public final class Patience {
         return true;
     }
 
-    /** There was progress, so the time starts again. */
+    /** Restarts the time limit, after progress. */
     public void renew() {
         sinceNs = clockNs.getAsLong();
     }
@@ -101,7 +107,7 @@ public final class Patience {
         return Duration.ofNanos(clockNs.getAsLong() - sinceNs);
     }
 
-    /** The rest of the time; at least a millisecond, as a request takes zero for its default. */
+    /** Returns the remaining time. It is at least a millisecond, because requests treat zero as the default timeout. */
     public Duration left() {
         Duration left = limit.minus(waited());
         return left.compareTo(LEFT_MIN) < 0 ? LEFT_MIN : left;

@@ -14,8 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A time as people and scripts write it on a command line: seconds, milliseconds, microseconds or nanoseconds since the
- * epoch, told apart by their size, or a date and time with a zone. Pure.
+ * Parses a timestamp on the command line. It is either a date and time with a zone, or a number of seconds,
+ * milliseconds, microseconds or nanoseconds since the epoch, whose magnitude decides the unit. Pure.
  */
 public final class PointInTime {
     /** The forms that {@link #parse} takes, for descriptions of options. */
@@ -24,7 +24,10 @@ public final class PointInTime {
     /** Below this a number is so early in 1970 that it is taken for the milliseconds of a test. */
     private static final BigDecimal SECONDS_MIN = BigDecimal.valueOf(100_000_000L);
 
-    /** As seconds the year 5138, as milliseconds 1973. Each finer unit is a thousand times as much. */
+    /**
+     * Numbers below this are seconds. It is the year 5138 in seconds, and 1973 in milliseconds. Each finer unit's limit
+     * is a thousand times higher.
+     */
     private static final BigDecimal SECONDS_END = BigDecimal.valueOf(100_000_000_000L);
 
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,19}(\\.[0-9]{1,9})?");
@@ -37,12 +40,12 @@ public final class PointInTime {
 
     private PointInTime() {}
 
-    /** The time that is meant; throws IllegalArgumentException with the reason. A time without a zone is refused. */
+    /** Parses a timestamp. Throws IllegalArgumentException if it is malformed or lacks a zone. */
     public static Instant parse(String text) {
         return parse(text, null);
     }
 
-    /** As {@link #parse}, but a time without a zone is one in UTC, as Kafka's commands have it. */
+    /** Parses a timestamp like {@link #parse}, but reads one without a zone as UTC, as Kafka's tools do. */
     public static Instant parseUtc(String text) {
         return parse(text, ZoneOffset.UTC);
     }

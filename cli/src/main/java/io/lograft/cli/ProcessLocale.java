@@ -23,10 +23,10 @@ public final class ProcessLocale {
 
     private ProcessLocale() {}
 
-    /** Does for a JVM that was started without a launcher what the launchers do. Call it before other threads start. */
+    /** Switches the JVM to English, in case no launcher script has done so. Call it before other threads start. */
     public static void useEnglish() {
         Locale.setDefault(Locale.US);
-        // Linking a function takes time, which a launcher spares the start.
+        // Linking a native function slows the start, so skip it if a launcher has set the locale.
         boolean isEnglish = "C".equals(System.getenv().getOrDefault("LC_ALL", System.getenv("LC_MESSAGES")));
         if (!isEnglish && System.getProperty("os.name").equals("Linux")) {
             useUntranslatedMessages();

@@ -7,7 +7,10 @@ import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarBuilder;
 import me.tongfei.progressbar.ProgressBarStyle;
 
-/** How far a piece of work is: a bar if a person watches, else a line now and then. For one thread at a time. */
+/**
+ * Shows the progress of a CLI command: a progress bar on a terminal, and otherwise an occasional line. For one thread
+ * at a time.
+ */
 public final class Progress implements AutoCloseable {
     private static final long RATE_LINE_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long BAR_NS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -30,7 +33,7 @@ public final class Progress implements AutoCloseable {
                 : null;
     }
 
-    /** For {@link #showRecords}; a total below 0 is not known. */
+    /** Creates a printer to update with {@link #showRecords}. A negative total means unknown. */
     public static Progress ofRecords(String task, long total, PrintStream err) {
         return new Progress(
                 task,
@@ -42,7 +45,7 @@ public final class Progress implements AutoCloseable {
                         .showSpeed());
     }
 
-    /** For {@link #step}. */
+    /** Creates a printer to update with {@link #step}. */
     public static Progress ofSteps(String task, long total, PrintStream err) {
         return new Progress(
                 task,
@@ -54,12 +57,12 @@ public final class Progress implements AutoCloseable {
                         .showSpeed());
     }
 
-    /** For {@link #show}. */
+    /** Creates a printer of byte counts, to update with {@link #show}. */
     public static Progress ofBytes(String task, long total, PrintStream err) {
         return new Progress(task, total, err, new ProgressBarBuilder().setUnit(" MiB", 1 << 20));
     }
 
-    /** For {@link #show}. */
+    /** Creates a printer of partition counts, to update with {@link #show}. */
     public static Progress ofPartitions(String task, long total, PrintStream err) {
         return new Progress(task, total, err, new ProgressBarBuilder());
     }
@@ -91,7 +94,7 @@ public final class Progress implements AutoCloseable {
         done = records;
     }
 
-    /** One more step is done; there is a line for each quarter. Any thread may call it. */
+    /** Counts one finished step. Without a terminal, it prints a line at each quarter. Any thread may call it. */
     public synchronized void step() {
         done++;
         boolean isQuarter = done * STEP_LINES / total != (done - 1) * STEP_LINES / total;

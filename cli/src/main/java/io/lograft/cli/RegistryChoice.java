@@ -9,11 +9,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** The schema registry by which a command decodes: that of its options, of the environment, or of the brokers. */
+/**
+ * Resolves which schema registry a CLI command uses: the one in its options, else in the environment, else in the
+ * brokers' settings.
+ */
 public record RegistryChoice(Optional<String> urls, Optional<Path> securityDirectory) {
     private static final String SETTING = "schema.registry.url";
 
-    /** Empty if it is the cluster's own registry. */
+    /** Returns the external registry, or empty if the cluster's built-in registry applies. */
     public Optional<HttpRegistry> other(CliContext context, Lograft cluster) {
         Optional<String> chosen = urls.or(
                         () -> Optional.ofNullable(context.environment().get("LOGRAFT_SCHEMA_REGISTRY_URL"))
@@ -33,7 +36,10 @@ public record RegistryChoice(Optional<String> urls, Optional<Path> securityDirec
         }
     }
 
-    /** Empty also for a user who may not read the settings of brokers, as most consumers may not. */
+    /**
+     * Returns the brokers' registry URLs. Empty if none is set, or if the user may not read broker settings, as is
+     * usual for consumers.
+     */
     private static Optional<String> brokersUrls(Lograft cluster) {
         List<Operations.Setting> settings;
         try {

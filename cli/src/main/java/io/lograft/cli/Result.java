@@ -6,18 +6,18 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * What a command has to tell. The command does not know how it is shown: {@link OutputFormat} prints the text or the
- * document, and Kafka's tools print the document in Kafka's format.
+ * The result of a CLI command, independent of the output format. {@link OutputFormat} prints the text or the document,
+ * and Kafka's tools print the document in Kafka's format.
  *
- * @param document for programs: a record or a list of records, which {@link Json} writes
- * @param text prints it for a person
+ * @param document a record or a list of records, which {@link Json} writes
+ * @param text prints the human-readable form
  * @param afterwards runs once the result is printed; it adds notes, or throws if the result means failure
  */
 public record Result(Optional<Object> document, Consumer<ResultStream> text, Runnable afterwards) {
-    /** Of a command that has printed as it went along. */
+    /** The empty result, for a command that has already printed its output. */
     public static final Result NONE = onlyAsText(out -> {});
 
-    /** The document of a command that has deleted something, which is null if there was nothing to delete. */
+    /** The JSON result of a delete command. Its field is null if there was nothing to delete. */
     public record Deleted(Optional<String> deleted) {
         public Deleted(String name) {
             this(Optional.of(name));
@@ -52,7 +52,7 @@ public record Result(Optional<Object> document, Consumer<ResultStream> text, Run
         return of(document, out -> {});
     }
 
-    /** The same with this as {@link #afterwards}. */
+    /** Returns a copy that runs this action as {@link #afterwards}. */
     public Result then(Runnable next) {
         return new Result(document, text, next);
     }
@@ -62,7 +62,7 @@ public record Result(Optional<Object> document, Consumer<ResultStream> text, Run
         return type.cast(document.orElseThrow());
     }
 
-    /** The same for a command whose document is a list, or may be one. */
+    /** Returns the document as a list. A single record becomes a list of one. */
     public <D extends Record> List<D> rows(Class<D> type) {
         return document.orElseThrow() instanceof List<?> rows
                 ? rows.stream().map(type::cast).toList()

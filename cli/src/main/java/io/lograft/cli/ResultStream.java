@@ -10,8 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Where a command prints its results, in UTF-8. A PrintStream says that a write has failed, but not why; this one tells
- * a full disk, which is an error, from the reader of a pipe that has seen enough.
+ * The UTF-8 stream to which a CLI command prints its results. Unlike a plain PrintStream it keeps the cause of a failed
+ * write, to distinguish a full disk, which is an error, from a closed pipe, which is not.
  */
 public final class ResultStream extends TextStream {
     private static final Path STDOUT = Path.of("/proc/self/fd/1");
@@ -73,7 +73,7 @@ public final class ResultStream extends TextStream {
             this.isPipe = isPipe;
         }
 
-        /** Nothing else than the end of its reader makes writing to a pipe fail. */
+        /** Returns whether the pipe's reader has exited, which is the only reason for a write to a pipe to fail. */
         boolean isReaderGone() {
             return isPipe || String.valueOf(failure.getMessage()).contains("Broken pipe");
         }

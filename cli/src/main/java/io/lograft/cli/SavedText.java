@@ -14,8 +14,8 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * A stream in one of the marked {@linkplain TextEncoding encodings}: drops the byte order mark of UTF-8, and turns UTF-16 and UTF-32 that begin with their mark
- * into UTF-8. Everything else passes as it is, whatever its bytes mean. For one thread.
+ * Converts input that starts with a {@linkplain TextEncoding byte order mark} (UTF-8, UTF-16 or UTF-32) to UTF-8
+ * without the mark. Any other input passes unchanged. Not thread-safe.
  */
 public final class SavedText extends InputStream {
     private static final int CHARS = 8 << 10;

@@ -5,7 +5,7 @@ import io.lograft.model.SettingUnit;
 import java.util.List;
 import java.util.Map;
 
-/** What the commands for topics and for brokers print about settings. */
+/** Prints settings for the CLI's topic and broker commands. */
 public final class SettingsOutput {
     private SettingsOutput() {}
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Rows of text under headings, printed with aligned columns; numbers to the right. Not thread-safe. */
+/** A text table for CLI output, with aligned columns and right-aligned numbers. Not thread-safe. */
 public final class Table {
     private static final String GAP = "  ";
     /** A longer cell stands out of its column, so that one long name does not push all rows apart. */

@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/** Whether a person watches. */
+/** Detects whether the CLI's standard streams are terminals, and prompts for confirmation. */
 public final class Terminal {
     private static final Path STDIN = Path.of("/proc/self/fd/0");
     private static final Path STDOUT = Path.of("/proc/self/fd/1");
@@ -22,12 +22,10 @@ public final class Terminal {
         return isTerminal(STDERR);
     }
 
-    /** True if stdout is a terminal. */
     public static boolean isOutputWatched() {
         return isTerminal(STDOUT);
     }
 
-    /** True if a person types the input. */
     public static boolean isTyped() {
         return isTerminal(STDIN);
     }

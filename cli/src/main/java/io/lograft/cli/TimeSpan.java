@@ -5,7 +5,10 @@ import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** A length of time in an option, such as 10m. It needs a unit, because 10 could mean seconds or milliseconds. Pure. */
+/**
+ * Parses a duration in a CLI option, such as 10m. It requires a unit, because 10 could mean seconds or milliseconds.
+ * Pure.
+ */
 public final class TimeSpan implements ITypeConverter<Duration> {
     private static final Duration LONGEST = Duration.ofDays(36_500);
 

@@ -6,10 +6,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * What one of Kafka's tools shows in its own format, instead of the command's {@link OutputFormat}.
+ * Replaces a command's {@link OutputFormat} with Kafka's format when the command runs as one of Kafka's tools.
  *
- * @param results takes the results, which the command does not print then
- * @param records gives the bytes to print for a record
+ * @param results receives the results, which the command then does not print
+ * @param records returns the bytes to print for a record
  */
 public record ToolFormat(Optional<Consumer<Result>> results, Optional<Function<ConsumerRecord, byte[]>> records) {
     public static final ToolFormat NONE = new ToolFormat(Optional.empty(), Optional.empty());

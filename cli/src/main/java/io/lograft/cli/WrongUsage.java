@@ -52,7 +52,7 @@ final class WrongUsage {
 
     private WrongUsage() {}
 
-    /** One line, without the code before it. */
+    /** Returns the one-line message, without the error code. */
     static String text(ParameterException e) {
         if (e instanceof UnmatchedArgumentException unmatched
                 && !unmatched.getUnmatched().isEmpty()) {
@@ -98,7 +98,7 @@ final class WrongUsage {
         return e.getArgSpec() == null ? List.of() : List.of(e.getArgSpec());
     }
 
-    /** The name that the documents use: of several long ones the first; the others are Kafka's. */
+    /** Returns the documented name of an option, which is its first long name. The others are Kafka's aliases. */
     private static String name(OptionSpec option) {
         return Stream.of(option.names())
                 .filter(name -> name.startsWith("--"))
@@ -131,7 +131,7 @@ final class WrongUsage {
         return meant.map(name -> "; did you mean '" + name + "'?").orElse("");
     }
 
-    /** The name that does the same, or differs by a slip of the fingers. */
+    /** Returns the name that is a synonym of the word, or differs from it by a typo. */
     static Optional<String> similar(String word, Collection<String> names) {
         Set<String> candidates = new LinkedHashSet<>(List.of(word));
         candidates.addAll(SYNONYMS.getOrDefault(word, List.of()));
@@ -152,7 +152,7 @@ final class WrongUsage {
         return Optional.ofNullable(best);
     }
 
-    /** Letters to be added, taken away or changed. */
+    /** Returns the Levenshtein distance. */
     private static int distance(String a, String b) {
         int[] row = new int[b.length() + 1];
         for (int j = 0; j <= b.length(); j++) {

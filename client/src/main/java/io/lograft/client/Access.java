@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Users, rights and quotas. Methods block and throw as those of {@link Admin} do.
+ * Admin API for users, ACLs, roles and quotas. Methods block and throw like those of {@link Admin}.
  *
  * <pre>{@code
  * Access access = cluster.admin().access();
@@ -26,20 +26,20 @@ import java.util.Optional;
  */
 public final class Access {
     /**
-     * Why a user may do something, or not.
+     * An authorization decision and its reason.
      *
-     * @param isEnforced false where the broker lets in requests that the rules deny
-     * @param nearMisses rules that would change the answer but for one difference
+     * @param isEnforced false if the broker accepts requests that the ACLs deny
+     * @param nearMisses ACLs that would change the decision, but differ from the request in one respect
      */
     public record Explanation(boolean isAllowed, boolean isEnforced, String reason, List<String> nearMisses) {}
 
     /**
-     * How a broker is secured.
+     * The security state of one broker.
      *
      * @param mode open, optional or required
      * @param note a warning for the operator; empty for none
      * @param anonymousHosts clients that were served without an identity in the last ten seconds, in the mode optional
-     * @param plaintextClients clients that are signed in without TLS, or were so in the last hour
+     * @param plaintextClients clients that are authenticated without TLS, or were in the last hour
      */
     public record Protection(
             int brokerId,
@@ -48,7 +48,7 @@ public final class Access {
             String note,
             List<String> anonymousHosts,
             List<ClientWithoutTls> plaintextClients) {
-        /** Of a broker at which nobody signs in without TLS. */
+        /** Creates the state of a broker that has no clients authenticated without TLS. */
         public Protection(
                 int brokerId,
                 String mode,
@@ -60,10 +60,10 @@ public final class Access {
     }
 
     /**
-     * A Kafka client that signs in by {@code SASL_PLAINTEXT}.
+     * A Kafka client that authenticates over {@code SASL_PLAINTEXT}.
      *
      * @param host its IP address
-     * @param connections those that are open now
+     * @param connections the number of its open connections
      */
     public record ClientWithoutTls(String user, String host, int connections) {}
 
@@ -73,29 +73,32 @@ public final class Access {
         this.calls = calls;
     }
 
-    /** Everything that is stored; passwords without their secrets. */
+    /** Returns all stored entries. Password entries come without their secrets. */
     public List<AccessEntry> entries() {
         return AccessItems.entries(
                 calls.ask(SecurityServiceGrpc.getDescribeAccessMethod(), DescribeAccessRequest.getDefaultInstance())
                         .getItemsList());
     }
 
-    /** Stores entries, each in the place of the one with its key. */
+    /** Stores the entries. Each replaces any entry with the same key. */
     public void put(AccessEntry... entries) {
         alter(List.of(entries), List.of());
     }
 
-    /** Removes those of the entries that exist. */
+    /** Removes the entries, ignoring those that do not exist. */
     public void remove(AccessEntry... entries) {
         alter(List.of(), List.of(entries));
     }
 
-    /** Removes and then stores, all or nothing. */
+    /** Removes and then stores entries, in one atomic change. */
     public void alter(Collection<? extends AccessEntry> put, Collection<? extends AccessEntry> remove) {
         calls.ask(SecurityServiceGrpc.getAlterAccessMethod(), AccessItems.change(put, remove));
     }
 
-    /** Makes a user, or changes their password, for every way to sign in by one. Only its hashes leave this process. */
+    /**
+     * Creates a user or changes their password, for all password mechanisms. Only hashes of the password leave this
+     * process.
+     */
     public void setPassword(String user, String password) {
         if (password.isEmpty()) {
             throw new IllegalArgumentException("the password is empty");
@@ -104,7 +107,7 @@ public final class Access {
     }
 
     /**
-     * Asks what a broker would decide.
+     * Returns whether a broker would authorize this operation, and why.
      *
      * @param host the user's IP address; empty for that of this client
      */
@@ -134,7 +137,7 @@ public final class Access {
                         .build());
     }
 
-    /** The security state of each live broker that answers. */
+    /** Returns the security state of each live broker that responds. */
     public List<Protection> protection() {
         return calls
                 .ask(SecurityServiceGrpc.getDescribeSecurityMethod(), DescribeSecurityRequest.getDefaultInstance())

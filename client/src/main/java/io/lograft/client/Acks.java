@@ -1,7 +1,7 @@
 package io.lograft.client;
 
 /**
- * When a record counts as acknowledged.
+ * Determines when a produced record counts as acknowledged, like Kafka's {@code acks}.
  *
  * <pre>{@code
  * Producer fast = cluster.producer(ProducerOptions.builder().acks(Acks.LEADER).build());
@@ -9,11 +9,12 @@ package io.lograft.client;
  */
 public enum Acks {
     /**
-     * Committed: on every in-sync replica, at least the minimum of them, and, with flush.mode=commit, on their disks.
+     * The record is committed: all in-sync replicas have it, and they are at least {@code min.insync.replicas}. With
+     * {@code flush.mode=commit} it is also on their disks.
      */
     ALL,
-    /** Appended to the leader's log. Promises nothing after a failure. */
+    /** The record is in the leader's log. A failure may lose it. */
     LEADER,
-    /** Sent. Promises nothing, and the offset is not known. */
+    /** The record was sent. It may be lost, and its offset is unknown. */
     NONE
 }

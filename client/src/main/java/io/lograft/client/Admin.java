@@ -24,8 +24,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Creates, deletes and describes. Any broker answers, so one live one is enough; a call that fails for a passing reason
- * is tried again, at other brokers too, for {@link LograftOptions#requestTimeout}.
+ * The admin client, which manages topics, partitions, brokers and the metadata quorum. Any live broker can serve its
+ * requests. After a retriable error, a call is retried, also at other brokers, for up to
+ * {@link LograftOptions#requestTimeout}.
  *
  * <pre>{@code
  * Admin admin = cluster.admin();
@@ -33,12 +34,12 @@ import java.util.concurrent.CompletableFuture;
  * admin.describeTopic("orders").partitions().forEach(System.out::println);
  * }</pre>
  *
- * <p>May be used by many threads at once; has no state and is not closed. The blocking methods throw {@link
- * LograftException}; the futures of the others fail with it. A change whose answer was lost is tried again, and succeeds
- * if it then turns out to be made.
+ * <p>Thread-safe and stateless; it need not be closed. Blocking methods throw {@link LograftException}, and futures
+ * fail with it. A change whose response was lost is retried, and succeeds if the earlier attempt turns out to have been
+ * applied.
  */
 public final class Admin implements QueueTopics {
-    /** Instead of an offset, for {@link #deleteRecords}: all that is committed by then. */
+    /** A special offset for {@link #deleteRecords} that deletes all records committed so far. */
     public static final long UP_TO_HIGH_WATERMARK = -1;
 
     private final Session session;
@@ -63,12 +64,12 @@ public final class Admin implements QueueTopics {
         this.offsets = new OffsetQuestions(session, timeoutMs);
     }
 
-    /** The operations on consumer groups. */
+    /** Returns the admin API for consumer groups. */
     public Groups groups() {
         return groups;
     }
 
-    /** The operations on queues. */
+    /** Returns the admin API for queues. */
     public Queues queues() {
         Duration timeout = Duration.ofMillis(timeoutMs);
         ConsumerOptions options = ConsumerOptions.builder()
@@ -83,47 +84,47 @@ public final class Admin implements QueueTopics {
                 timeout);
     }
 
-    /** Transactional ids, and the transactions that hold readers back. */
+    /** Returns the admin API for transactional ids, and for open transactions that block consumers. */
     public TransactionAdmin transactions() {
         return new TransactionAdmin(session, timeoutMs);
     }
 
-    /** Copies of the topics of other clusters. */
+    /** Returns the admin API for mirrors, which copy topics from other clusters. */
     public MirrorAdmin mirrors() {
         return new MirrorAdmin(calls);
     }
 
-    /** The schema registry. */
+    /** Returns the admin API for the schema registry. */
     public SchemaAdmin schemas() {
         return new SchemaAdmin(calls);
     }
 
-    /** Brings deleted topics and lost clusters back from remote storage. */
+    /** Returns the admin API that restores deleted topics and lost clusters from remote storage. */
     public RestoreAdmin restores() {
         return new RestoreAdmin(calls);
     }
 
-    /** Healing and balancing: the status, maintenance, and the decommission or replacement of brokers. */
+    /** Returns the admin API for healing, balancing, and the maintenance, decommission or replacement of brokers. */
     public BalanceAdmin balance() {
         return new BalanceAdmin(calls);
     }
 
-    /** Events, load, settings of brokers, upgrade and backup. */
+    /** Returns the admin API for cluster events, load, broker settings, upgrades and backups. */
     public Operations operations() {
         return new Operations(calls);
     }
 
-    /** Clients and their rates, and the brokers' parts of a debug bundle. */
+    /** Returns the admin API for connected clients, their rates, and debug bundles. */
     public Diagnostics diagnostics() {
         return new Diagnostics(calls);
     }
 
-    /** The remote storage of tiered topics. */
+    /** Returns the admin API for the remote storage of tiered topics. */
     public StorageAdmin storage() {
         return new StorageAdmin(calls);
     }
 
-    /** Users, rights and quotas. */
+    /** Returns the admin API for users, ACLs and quotas. */
     public Access access() {
         return new Access(calls);
     }
@@ -134,14 +135,14 @@ public final class Admin implements QueueTopics {
         return join(createTopicAsync(topic));
     }
 
-    /** The same without waiting. */
+    /** Creates a topic asynchronously. See {@link #createTopic}. */
     public CompletableFuture<TopicListing> createTopicAsync(NewTopic topic) {
         return topics.createTopic(topic);
     }
 
     /**
-     * Creates a topic unless one has its name, so that a program can call this at each start. Returns false for a topic
-     * that exists, whose partitions and settings stay as they are.
+     * Creates a topic unless it exists, so that a program can call this at each start. Returns false if it exists, and
+     * leaves its partitions and settings unchanged.
      */
     public boolean createTopicIfAbsent(NewTopic topic) {
         return join(topics.createTopicIfAbsent(topic));
@@ -152,69 +153,70 @@ public final class Admin implements QueueTopics {
         join(deleteTopicAsync(name));
     }
 
-    /** The same without waiting. */
+    /** Deletes a topic with all its records asynchronously. */
     public CompletableFuture<Void> deleteTopicAsync(String name) {
         return topics.deleteTopic(name);
     }
 
     /**
-     * Raises the number of partitions of a topic; returns the changed topic. Records with a key go to other partitions
-     * from then on than before. Nothing changes where it has as many already.
+     * Increases the partition count of a topic, and returns the topic. This changes the mapping of keys to partitions.
+     * Does nothing if the topic already has that many partitions.
      */
     public TopicListing addPartitions(String name, int partitionCount) {
         return topics.addPartitions(name, partitionCount);
     }
 
     /**
-     * Changes settings of a topic, which its replicas take up without a restart; returns the topic. Throws {@link
-     * LograftException} with INVALID_CONFIG, and nothing has changed then, for an unknown setting, a value that is not
-     * allowed. If min.insync.replicas or flush.mode is removed, the topic gets the broker's present value.
+     * Changes the settings of a topic, and returns the topic. Its replicas apply them without a restart. For an unknown
+     * setting or an invalid value, throws {@link LograftException} with INVALID_CONFIG and changes nothing. If
+     * {@code min.insync.replicas} or {@code flush.mode} is removed, the topic gets the broker's current value.
      *
      * @param set new values by key
-     * @param remove keys whose settings are taken away, so that the brokers' defaults hold again
+     * @param remove the keys to reset to the brokers' defaults
      */
     public TopicListing alterTopic(String name, Map<String, String> set, Collection<String> remove) {
         return topics.alterTopic(name, set, remove);
     }
 
     /**
-     * Deletes all records below an offset, of each of these partitions; returns where they start then. Done once every
-     * replica that is in sync has recorded that; tried again until then, which makes no difference.
+     * Deletes all records below the given offset of each partition, and returns the new log start offsets. The call is
+     * idempotent, and is retried until every in-sync replica has recorded the deletion.
      *
-     * <p>Throws {@link LograftException} with the failure of the first partition that has one, others may have lost
-     * their records then: OFFSET_OUT_OF_RANGE above the high watermark, POLICY_VIOLATION where cleanup.policy is
-     * compact alone.
+     * <p>Throws {@link LograftException} with the error of the first failed partition: OFFSET_OUT_OF_RANGE for an
+     * offset above the high watermark, or POLICY_VIOLATION if {@code cleanup.policy} is only {@code compact}. The
+     * records of other partitions may still have been deleted.
      *
-     * @param beforeOffsets the first offset that is kept, or {@link #UP_TO_HIGH_WATERMARK}
+     * @param beforeOffsets the first offset to keep, or {@link #UP_TO_HIGH_WATERMARK}
      */
     public Map<TopicPartition, Long> deleteRecords(Map<TopicPartition, Long> beforeOffsets) {
         return topics.deleteRecords(beforeOffsets);
     }
 
-    /** All topics, ordered by name. */
+    /** Returns all topics, ordered by name. */
     @Override
     public List<TopicListing> listTopics() {
         return join(listTopicsAsync());
     }
 
-    /** The same without waiting. */
+    /** Lists all topics asynchronously, ordered by name. */
     public CompletableFuture<List<TopicListing>> listTopicsAsync() {
         return topics.listTopics();
     }
 
-    /** A topic with its partitions and the state of their leaders' logs. */
+    /** Describes a topic, its partitions and the state of their leaders' logs. */
     @Override
     public TopicDescription describeTopic(String name) {
         return join(describeTopicAsync(name));
     }
 
-    /** The same without waiting. */
+    /** Describes a topic asynchronously. See {@link #describeTopic}. */
     public CompletableFuture<TopicDescription> describeTopicAsync(String name) {
         return topics.describeTopic(name);
     }
 
     /**
-     * Topics with their partitions, from the metadata alone, so without {@link TopicDescription.Partition#log}.
+     * Describes topics and their partitions from the metadata alone, so {@link TopicDescription.Partition#log} is
+     * empty.
      *
      * @param names empty for all
      */
@@ -222,13 +224,13 @@ public final class Admin implements QueueTopics {
         return join(describeTopicsAsync(names));
     }
 
-    /** The same without waiting. */
+    /** Describes topics asynchronously. See {@link #describeTopics}. */
     public CompletableFuture<List<TopicDescription>> describeTopicsAsync(Collection<String> names) {
         return topics.describeTopics(names);
     }
 
     /**
-     * The same with the state of the leaders' logs and of all replicas', for which every broker is asked.
+     * Describes topics, including the log state of their leaders and all other replicas. This queries every broker.
      *
      * @param names empty for all
      */
@@ -236,33 +238,33 @@ public final class Admin implements QueueTopics {
         return join(describeReplicasAsync(names));
     }
 
-    /** The same without waiting. */
+    /** Describes topics and their replicas asynchronously. See {@link #describeReplicas}. */
     public CompletableFuture<List<TopicDescription>> describeReplicasAsync(Collection<String> names) {
         return topics.describeReplicas(names);
     }
 
-    /** Brokers, controller, and how healthy the partitions are. */
+    /** Describes the brokers, the controller and the health of the partitions. */
     public ClusterDescription describeCluster() {
         return join(describeClusterAsync());
     }
 
-    /** The same without waiting. */
+    /** Describes the cluster asynchronously. See {@link #describeCluster}. */
     public CompletableFuture<ClusterDescription> describeClusterAsync() {
         return brokers.describeCluster();
     }
 
-    /** The metadata quorum. */
+    /** Describes the metadata quorum. */
     public QuorumDescription describeQuorum() {
         return join(describeQuorumAsync());
     }
 
-    /** The same without waiting. */
+    /** Describes the metadata quorum asynchronously. */
     public CompletableFuture<QuorumDescription> describeQuorumAsync() {
         return quorum.describeQuorum();
     }
 
     /**
-     * Elects leaders of a topic's partitions; each is answered by itself.
+     * Elects leaders for partitions of a topic, and returns a separate result for each.
      *
      * @param partitions empty for all
      */
@@ -270,21 +272,21 @@ public final class Admin implements QueueTopics {
         return join(electLeadersAsync(topic, partitions, type));
     }
 
-    /** The same without waiting. */
+    /** Elects leaders asynchronously. See {@link #electLeaders}. */
     public CompletableFuture<List<LeaderElection>> electLeadersAsync(
             String topic, List<Integer> partitions, LeaderElection.Type type) {
         return topics.electLeaders(topic, partitions, type);
     }
 
     /**
-     * Moves leadership away from a running broker, and keeps it out of in-sync sets. Refused with
-     * UNSAFE_CHANGE where some partition could not commit without it. May be called again, to see the progress.
+     * Moves all leaderships away from a running broker, and keeps it out of ISRs. Fails with UNSAFE_CHANGE if a
+     * partition could not commit without it. Call it again to see the progress.
      */
     public BrokerDrain drainBroker(int brokerId) {
         return join(drainBrokerAsync(brokerId));
     }
 
-    /** The same without waiting. */
+    /** Drains a broker asynchronously. See {@link #drainBroker}. */
     public CompletableFuture<BrokerDrain> drainBrokerAsync(int brokerId) {
         return brokers.drainBroker(brokerId);
     }
@@ -294,29 +296,30 @@ public final class Admin implements QueueTopics {
         join(undrainBrokerAsync(brokerId));
     }
 
-    /** The same without waiting. */
+    /** Ends the drain of a broker asynchronously. See {@link #undrainBroker}. */
     public CompletableFuture<Void> undrainBrokerAsync(int brokerId) {
         return brokers.undrainBroker(brokerId);
     }
 
     /**
-     * Removes the registration of a broker that is gone for good. Refused with UNSAFE_CHANGE where it is live, has
-     * replicas, or votes in the metadata quorum.
+     * Unregisters a broker that is permanently gone. Fails with UNSAFE_CHANGE if it is live, has replicas, or is a
+     * voter of the metadata quorum.
      */
     public void forgetBroker(int brokerId) {
         join(forgetBrokerAsync(brokerId));
     }
 
-    /** The same without waiting. */
+    /** Unregisters a broker asynchronously. See {@link #forgetBroker}. */
     public CompletableFuture<Void> forgetBrokerAsync(int brokerId) {
         return brokers.forgetBroker(brokerId);
     }
 
     /**
-     * Begins to give partitions other replicas, or replaces the target of a running reassignment, and returns; {@link
-     * #describeReplicas} tells how far it is. More or fewer replicas than before may be named. Each partition is
-     * answered by itself, so look at the outcomes: UNKNOWN_TOPIC, UNKNOWN_PARTITION, UNKNOWN_BROKER,
-     * INELIGIBLE_REPLICA, INVALID_REQUEST or UNSAFE_CHANGE where it was refused.
+     * Starts partition reassignments, or changes the targets of running ones. It does not wait for them to finish;
+     * {@link #describeReplicas} shows the progress. A target may change the number of replicas.
+     *
+     * <p>Check the outcome of each partition. It can fail with UNKNOWN_TOPIC, UNKNOWN_PARTITION, UNKNOWN_BROKER,
+     * INELIGIBLE_REPLICA, INVALID_REQUEST or UNSAFE_CHANGE.
      *
      * @param targets brokers in assignment order, the preferred leader first; at least one for each partition
      */
@@ -325,30 +328,30 @@ public final class Admin implements QueueTopics {
         return join(reassignPartitionsAsync(targets, options));
     }
 
-    /** The same without waiting. */
+    /** Starts reassignments asynchronously. See {@link #reassignPartitions}. */
     public CompletableFuture<List<ReassignmentOutcome>> reassignPartitionsAsync(
             Map<TopicPartition, List<Integer>> targets, ReassignmentOptions options) {
         return reassignments.begin(targets, options);
     }
 
     /**
-     * Ends reassignments that are under way: the partitions go back to the replicas from before. Refused with
-     * NO_REASSIGNMENT where there is none.
+     * Cancels running reassignments, so that the partitions return to their former replicas. A partition without one
+     * fails with NO_REASSIGNMENT.
      */
     public List<ReassignmentOutcome> cancelReassignments(Collection<TopicPartition> partitions) {
         return join(cancelReassignmentsAsync(partitions));
     }
 
-    /** The same without waiting. */
+    /** Cancels reassignments asynchronously. See {@link #cancelReassignments}. */
     public CompletableFuture<List<ReassignmentOutcome>> cancelReassignmentsAsync(
             Collection<TopicPartition> partitions) {
         return reassignments.cancel(partitions);
     }
 
     /**
-     * Begins to move a replica to another log directory of its broker, and returns; {@link #describeLogDirectories}
-     * tells how far it is. Throws {@link LograftException} with UNKNOWN_TOPIC, UNKNOWN_PARTITION, UNKNOWN_BROKER,
-     * DISK_FULL, BUSY or INVALID_REQUEST.
+     * Starts moving a replica to another log directory of its broker. It does not wait for the move;
+     * {@link #describeLogDirectories} shows the progress. Throws {@link LograftException} with UNKNOWN_TOPIC,
+     * UNKNOWN_PARTITION, UNKNOWN_BROKER, DISK_FULL, BUSY or INVALID_REQUEST.
      *
      * @param directory path or id
      */
@@ -356,34 +359,37 @@ public final class Admin implements QueueTopics {
         join(moveReplicaAsync(partition, brokerId, directory));
     }
 
-    /** The same without waiting. */
+    /** Starts moving a replica asynchronously. See {@link #moveReplica}. */
     public CompletableFuture<Void> moveReplicaAsync(TopicPartition partition, int brokerId, String directory) {
         return brokers.moveReplica(partition, brokerId, directory);
     }
 
-    /** The log directories of a broker, and the replicas on their way between them. */
+    /** Describes the log directories of a broker, and the replicas that are moving between them. */
     public LogDirectories describeLogDirectories(int brokerId) {
         return join(describeLogDirectoriesAsync(brokerId));
     }
 
-    /** The same without waiting. */
+    /** Describes log directories asynchronously. See {@link #describeLogDirectories}. */
     public CompletableFuture<LogDirectories> describeLogDirectoriesAsync(int brokerId) {
         return brokers.describeLogDirectories(brokerId);
     }
 
-    /** Which brokers take part, which do not, and why, as far as the broker that answers knows; ordered by id. */
+    /**
+     * Returns whether each broker is fenced or draining, and why, as far as the responding broker knows. The list is
+     * ordered by id.
+     */
     public List<BrokerFencing> describeFencing() {
         return join(describeFencingAsync());
     }
 
-    /** The same without waiting. */
+    /** Describes the brokers' fencing asynchronously. See {@link #describeFencing}. */
     public CompletableFuture<List<BrokerFencing>> describeFencingAsync() {
         return brokers.describeFencing();
     }
 
     /**
-     * Makes a live broker a voter of the metadata quorum; everything goes on meanwhile, and the broker needs no
-     * restart. One at a time. Throws {@link LograftException} with ALREADY_A_VOTER, UNKNOWN_BROKER, BROKER_FENCED,
+     * Adds a live broker to the voters of the metadata quorum, without downtime or a restart. Only one voter change can
+     * run at a time. Throws {@link LograftException} with ALREADY_A_VOTER, UNKNOWN_BROKER, BROKER_FENCED,
      * MAJORITY_WOULD_BE_LOST, VOTER_NOT_CAUGHT_UP, VOTER_CHANGE_IN_PROGRESS or OUTCOME_UNKNOWN.
      *
      * @param timeout how long it may take, at most five minutes
@@ -392,13 +398,13 @@ public final class Admin implements QueueTopics {
         return join(addVoterAsync(brokerId, timeout));
     }
 
-    /** The same without waiting. */
+    /** Adds a voter asynchronously. See {@link #addVoter}. */
     public CompletableFuture<QuorumDescription.Change> addVoterAsync(int brokerId, Duration timeout) {
         return quorum.addVoter(brokerId, timeout);
     }
 
     /**
-     * Takes a broker's vote in the metadata quorum away, be it dead or alive; a live one goes on as a broker. Throws
+     * Removes a live or dead broker from the voters of the metadata quorum. A live one continues as a broker. Throws
      * {@link LograftException} with UNKNOWN_VOTER, MAJORITY_WOULD_BE_LOST, VOTER_CHANGE_IN_PROGRESS or OUTCOME_UNKNOWN.
      *
      * @param timeout how long it may take, at most five minutes
@@ -407,7 +413,7 @@ public final class Admin implements QueueTopics {
         return join(removeVoterAsync(brokerId, timeout));
     }
 
-    /** The same without waiting. */
+    /** Removes a voter asynchronously. See {@link #removeVoter}. */
     public CompletableFuture<QuorumDescription.Change> removeVoterAsync(int brokerId, Duration timeout) {
         return quorum.removeVoter(brokerId, timeout);
     }
@@ -424,7 +430,7 @@ public final class Admin implements QueueTopics {
         return join(replaceVoterAsync(brokerId, timeout));
     }
 
-    /** The same without waiting. */
+    /** Replaces a voter asynchronously. See {@link #replaceVoter}. */
     public CompletableFuture<Boolean> replaceVoterAsync(int brokerId, Duration timeout) {
         return quorum.replaceVoter(brokerId, timeout, describeClusterAsync());
     }
@@ -438,42 +444,44 @@ public final class Admin implements QueueTopics {
         return join(quorum.transferTo(brokerId, timeout));
     }
 
-    /** Makes any other voter that has caught up the controller. */
+    /** Transfers the controller role to any other voter that has caught up. */
     public QuorumDescription.Change transferMetadataLeadership(Duration timeout) {
         return join(quorum.transferToAny(timeout));
     }
 
-    /** The end of each partition for readers of committed records: its last stable offset. */
+    /** Returns the last stable offset of each partition, which is its end for {@code read_committed} consumers. */
     public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) {
         return endOffsets(partitions, Isolation.COMMITTED);
     }
 
-    /** The same for readers at this level. With {@link Isolation#UNCOMMITTED} it is the high watermark. */
+    /**
+     * Returns the end offset of each partition at this isolation level. With {@link Isolation#UNCOMMITTED} it is the
+     * high watermark.
+     */
     public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions, Isolation isolation) {
         return offsets.existing(partitions, new OffsetLookup.Latest(isolation));
     }
 
-    /** The offset of the oldest record of each partition. */
+    /** Returns the log start offset of each partition. */
     public Map<TopicPartition, Long> beginningOffsets(Collection<TopicPartition> partitions) {
         return offsets.existing(partitions, new OffsetLookup.Earliest());
     }
 
     /**
-     * The committed record with the greatest timestamp of each partition, the first of them where several have it; none
-     * for a partition without records. With times that producers set it need not be the newest.
+     * Returns the offset and timestamp of the first committed record with the greatest timestamp in each partition.
+     * Empty partitions are omitted. If producers set the timestamps, it need not be the newest record.
      */
     public Map<TopicPartition, OffsetAndTimestamp> maxTimestampOffsets(Collection<TopicPartition> partitions) {
         return offsets.withMaxTimestamp(partitions);
     }
 
     /**
-     * Appends batches of another log, such as a Kafka's, at the offsets that they have there, and returns the offset
-     * after them once all are committed. They are whole record batches of format version 2 that follow each other,
-     * without producers and transactions. Tries once: after a failure some of the batches may be in the log, whose end
-     * tells.
+     * Appends batches from another log, such as Kafka's, at their original offsets. Returns the next offset once all
+     * are committed. The batches must be complete, contiguous, in format version 2, and without producer ids or
+     * transactions.
      *
-     * <p>Throws {@link LograftException} with OFFSET_OUT_OF_RANGE where the log does not end at the first batch's
-     * offset.
+     * <p>The call is not retried. After a failure, the log end offset shows which batches were appended. Throws
+     * {@link LograftException} with OFFSET_OUT_OF_RANGE if the log does not end at the first batch's offset.
      */
     public long appendAtOffset(TopicPartition partition, ByteBuffer batches) {
         Calls.Reply<Long> reply =
@@ -484,7 +492,9 @@ public final class Admin implements QueueTopics {
         return reply.answer();
     }
 
-    /** The addresses for Kafka's clients, as {@code HOST:PORT}, of all live brokers; none from a broker before 0.3. */
+    /**
+     * Returns the Kafka listener addresses of all live brokers, as {@code HOST:PORT}. Brokers before 0.3 report none.
+     */
     public List<String> kafkaAddresses() {
         return calls
                 .ask(MetadataServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance())

@@ -11,9 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
-/**
- * Sends an administrator's request to any broker, and turns a refusal into a {@link LograftException}. For all threads.
- */
+/** Sends the SDK's admin requests to any broker, and converts errors to {@link LograftException}. Thread-safe. */
 final class AdminCalls {
 
     private final Session session;
@@ -24,22 +22,28 @@ final class AdminCalls {
         this.timeoutMs = timeoutMs;
     }
 
-    /** Waits for the answer of any broker. */
+    /** Sends a request to any broker, and waits for the response. */
     <Q, R> R ask(MethodDescriptor<Q, R> method, Q request) {
         return join(call(always(method, request), Function.identity()));
     }
 
-    /** Waits for a removal. After a lost answer, the refusal {@code absent} says that it is done. */
+    /** Sends a removal request and waits. After a lost response, the error {@code absent} counts as success. */
     <Q, R> void remove(MethodDescriptor<Q, R> method, Q request, ErrorCode absent) {
         join(call(once(method, request, absent), answer -> null));
     }
 
-    /** A change whose repetition is refused with {@code whereDone}. Its answer is null if an earlier attempt has made it. */
+    /**
+     * Builds a request for a change that fails with {@code whereDone} if repeated. The response is null if an earlier
+     * attempt has applied the change.
+     */
     static <Q, R> Calls.Question<Q, R> once(MethodDescriptor<Q, R> method, Q request, ErrorCode whereDone) {
         return new Calls.Question<>(method, request, answer -> null, whereDone);
     }
 
-    /** For an answer that has another meaning if an earlier attempt may have made the change. */
+    /**
+     * Sends a change, and gives {@code decode} the whole reply, which shows whether an earlier attempt may have been
+     * applied.
+     */
     <Q, R, T> CompletableFuture<T> change(
             MethodDescriptor<Q, R> method, Q request, Function<Calls.Reply<R>, T> decode) {
         return decoded(
@@ -49,7 +53,7 @@ final class AdminCalls {
                 decode);
     }
 
-    /** A question whose answer is never a refusal. */
+    /** Builds a request whose response body is not checked for errors. */
     static <Q, R> Calls.Question<Q, R> always(MethodDescriptor<Q, R> method, Q request) {
         return new Calls.Question<>(method, request, answer -> null);
     }
@@ -58,10 +62,10 @@ final class AdminCalls {
         return decoded(session.calls().anyBroker(question, timeoutMs), decode);
     }
 
-    /** For a request that the broker may work on for {@code timeout}. */
+    /** Sends a request that the broker may work on for up to {@code timeout}. */
     <Q, R, T> CompletableFuture<T> callLongRunning(
             Calls.Question<Q, R> question, Duration timeout, Function<R, T> decode) {
-        // The broker gives up first, so that its answer tells the outcome.
+        // The broker times out first, so that its response reports the outcome.
         return decoded(
                 session.calls().anyBroker(question, RetryRule.LONG_CHANGE, timeout.toMillis() + timeoutMs), decode);
     }

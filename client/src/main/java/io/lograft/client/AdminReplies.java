@@ -34,7 +34,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Messages of the admin and metadata services as values of the public API. Pure. */
+/** Converts between the Protobuf messages of the admin and metadata services and the SDK's public types. Pure. */
 final class AdminReplies {
     private AdminReplies() {}
 
@@ -51,7 +51,7 @@ final class AdminReplies {
                 topic.getInternal());
     }
 
-    /** The topics of an answer; throws the failure of the first that has one. */
+    /** Converts the topics of a response, or throws the error of the first failed topic. */
     static List<TopicDescription> topics(DescribeTopicsResponse reply) {
         return reply.getTopicsList().stream().map(AdminReplies::topic).toList();
     }
@@ -229,7 +229,7 @@ final class AdminReplies {
                 result.getWarning());
     }
 
-    /** The failure of the first topic, null where it has none. */
+    /** Returns the error of the first topic, or null if it succeeded. */
     static io.lograft.model.Failure refusal(List<TopicResult> results) {
         if (results.isEmpty()) {
             return new io.lograft.model.Failure(ErrorCode.INTERNAL, "the broker sent an empty response");
@@ -256,7 +256,7 @@ final class AdminReplies {
         return request.build();
     }
 
-    /** The first failure, null where there is none. */
+    /** Returns the error of the first failed partition, or null if all succeeded. */
     static io.lograft.model.Failure refusal(DeleteRecordsResponse reply) {
         for (RecordDeletionResult result : reply.getResultsList()) {
             if (result.hasFailure()) {
@@ -274,7 +274,7 @@ final class AdminReplies {
         return starts;
     }
 
-    /** Ends a call with its answer in the words of the API, or with its failure. */
+    /** Completes the future with the decoded response, or fails it with the reply's error. */
     static <R, T> void finish(CompletableFuture<T> done, Calls.Reply<R> reply, Function<R, T> decode) {
         if (reply.failure() != null) {
             done.completeExceptionally(new LograftException(reply.failure()));

@@ -23,7 +23,9 @@ final class AssignedPartitions {
     /** Counts started partitions, so that each has its own range of generations. */
     private long startedCount;
 
-    /** So many had been started when all last had a position. A partition never loses its position. */
+    /**
+     * The value of {@code startedCount} when all partitions last had a position. A partition never loses its position.
+     */
     private long positionedCount;
 
     AssignedPartitions(ConsumerRuntime runtime, LogEdge reset) {
@@ -31,12 +33,12 @@ final class AssignedPartitions {
         this.reset = reset;
     }
 
-    /** A live view, in the order in which the partitions were started. */
+    /** Returns a live view of the partitions, in the order in which they were started. */
     Map<TopicPartition, ConsumerPartition> byName() {
         return Collections.unmodifiableMap(assigned);
     }
 
-    /** A copy. */
+    /** Returns a copy of the set of assigned partitions. */
     Set<TopicPartition> names() {
         return Set.copyOf(assigned.keySet());
     }
@@ -63,11 +65,11 @@ final class AssignedPartitions {
     }
 
     /**
-     * Reads on in a partition at an offset; where that is null, as the options say.
+     * Starts reading a partition at the committed offset, or by the offset reset policy if that is null.
      *
-     * @param fromNowOn where to begin if only records written from now on are wanted
-     * @param lookup is then begun, and its result is told where that is, or {@link ConsumerPartition#UNKNOWN} where the
-     *     application seeks before
+     * @param fromNowOn where to start if only new records are wanted
+     * @param lookup called in that case; the callback that it returns receives the resolved offset, or
+     *     {@link ConsumerPartition#UNKNOWN} if the application seeks first
      */
     void begin(TopicPartition partition, CommitPoint committed, LogPlace fromNowOn, Supplier<LongConsumer> lookup) {
         ConsumerPartition added = new ConsumerPartition(partition, runtime, ++startedCount << 32);

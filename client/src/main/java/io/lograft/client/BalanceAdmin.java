@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Watches and steers how a cluster heals and balances itself.
+ * Admin API that monitors and controls the cluster's automatic healing and balancing of replicas.
  *
  * <pre>{@code
  * BalanceAdmin balance = cluster.admin().balance();
@@ -24,12 +24,11 @@ import java.util.function.Function;
  * balance.status().moves().forEach(move -> System.out.println(move.partition() + ": " + move.why()));
  * }</pre>
  *
- * <p>An order returns once it is stored, and the controller then carries it out. Orders may be repeated, and need metadata
- * version 6. A throttle is the bytes a second that each leader sends to new replicas. With 0, the brokers' {@code
- * balance.copy.bytes.per.second} applies.
+ * <p>A command returns once it is stored, and the controller then carries it out. Commands may be repeated, and need
+ * metadata version 6. A throttle limits the bytes per second that each leader sends to new replicas. With 0, the
+ * brokers' {@code balance.copy.bytes.per.second} applies.
  *
- * <p>May be used by many threads at once; has no state and is not closed. All methods block, and throw {@link
- * LograftException}.
+ * <p>Thread-safe and stateless; it need not be closed. All methods block, and throw {@link LograftException}.
  */
 public final class BalanceAdmin {
     private final AdminCalls calls;
@@ -38,19 +37,19 @@ public final class BalanceAdmin {
         this.calls = calls;
     }
 
-    /** The status of the whole cluster. */
+    /** Returns the healing and balancing status of the whole cluster. */
     public BalanceDescription status() {
         return status("");
     }
 
-    /** The status with all moves and holdups of one topic, and no others. */
+    /** Returns the status with all moves and blocked moves of this topic only. */
     public BalanceDescription status(String topic) {
         return BalanceDescription.of(calls.ask(
                 BalanceServiceGrpc.getDescribeBalanceMethod(),
                 DescribeBalanceRequest.newBuilder().setTopic(topic).build()));
     }
 
-    /** The new replicas that {@link #rebalance} would give partitions now. */
+    /** Returns the replicas that {@link #rebalance} would assign now, without moving any. */
     public Map<TopicPartition, List<Integer>> planRebalance() {
         return askToRebalance(RebalanceClusterRequest.newBuilder().setValidateOnly(true));
     }
@@ -60,7 +59,10 @@ public final class BalanceAdmin {
         return askToRebalance(RebalanceClusterRequest.newBuilder().setThrottleBytesPerSecond(throttleBytesPerSecond));
     }
 
-    /** Keeps a broker from counting as dead for this long, up to 30 days. Returns when that ends. */
+    /**
+     * Prevents a broker from counting as dead for this long, up to 30 days. Returns the time at which the maintenance
+     * ends.
+     */
     public Instant beginMaintenance(int brokerId, Duration duration) {
         if (duration.toMillis() <= 0) {
             throw new IllegalArgumentException("a maintenance must last some time, not " + duration);
@@ -78,7 +80,7 @@ public final class BalanceAdmin {
         retire(order(brokerId, throttleBytesPerSecond));
     }
 
-    /** The same, and the cluster forgets the broker once it is stopped and does not vote. */
+    /** Decommissions a broker, and unregisters it once it is stopped and is not a voter. */
     public void decommissionAndForget(int brokerId, long throttleBytesPerSecond) {
         calls.remove(
                 BalanceServiceGrpc.getRetireBrokerMethod(),
@@ -86,12 +88,12 @@ public final class BalanceAdmin {
                 ErrorCode.UNKNOWN_BROKER);
     }
 
-    /** Gives a broker's replicas and its vote to another one. The cluster forgets it once it is stopped. */
+    /** Moves a broker's replicas and its vote to a successor. The broker is unregistered once it is stopped. */
     public void replace(int brokerId, int successorId, long throttleBytesPerSecond) {
         retire(order(brokerId, throttleBytesPerSecond).setSuccessorId(successorId));
     }
 
-    /** Takes a decommission or a replacement back. Replicas and votes that have moved stay where they are. */
+    /** Cancels a decommission or a replacement. Replicas and votes that have moved stay where they are. */
     public void cancelRetirement(int brokerId) {
         retire(order(brokerId, 0).setCancels(true));
     }
@@ -101,7 +103,7 @@ public final class BalanceAdmin {
         var reply = AdminCalls.join(
                 calls.change(BalanceServiceGrpc.getRebalanceClusterMethod(), request.build(), Function.identity()));
         if (reply.mayBeDone() && !request.getValidateOnly()) {
-            // The second plan lacks the moves that an attempt without an answer has begun.
+            // The retry's plan lacks the moves started by an attempt whose response was lost.
             status().moves().stream()
                     .filter(move -> !move.isAdvice() && move.reason().equals("REBALANCE"))
                     .forEach(move -> targets.put(move.partition(), move.targetReplicas()));

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the controller is moving and why, and why other replicas stay.
+ * The status of healing and balancing: which replicas the controller is moving and why, and which moves are blocked.
  *
  * <pre>{@code
  * BalanceDescription status = cluster.admin().balance().status();
@@ -19,7 +19,7 @@ import java.util.Optional;
  * @param copyBytesPerSecond the controller's {@code balance.copy.bytes.per.second}
  * @param notes sentences about the whole cluster
  * @param brokers those that are down, in maintenance, retiring or being filled
- * @param moveCount of all moves, as {@code moves} may have only the first 1,000
+ * @param moveCount the total number of moves; {@code moves} has at most the first 1,000
  */
 public record BalanceDescription(
         String mode,
@@ -31,10 +31,10 @@ public record BalanceDescription(
         List<Holdup> holdups) {
 
     /**
-     * What happens to a broker.
+     * The healing state of one broker.
      *
      * @param outlook the rest of a sentence that begins with the broker's name
-     * @param deadAt from when on a broker that is down counts as dead
+     * @param deadAt when a broker that is down starts to count as dead
      * @param isRetiring it is being decommissioned, or replaced by its successor
      */
     public record Broker(
@@ -47,12 +47,12 @@ public record BalanceDescription(
             Optional<Integer> successor) {}
 
     /**
-     * A partition on its way to other brokers.
+     * A move of a partition to other brokers.
      *
      * @param reason such as DEAD_BROKER, FULL_DISK or OPERATOR. Later versions may add more
      * @param why the reason in words, which follow "because"
      * @param isAdvice the move is not made, because the mode is advise
-     * @param timeLeft an estimate for the full rate
+     * @param timeLeft an estimate that assumes the full copy rate
      * @param waitsFor a broker of the target that is down or drained
      */
     public record Move(
@@ -67,12 +67,12 @@ public record BalanceDescription(
             Optional<Integer> waitsFor) {}
 
     /**
-     * Partitions that should leave a broker, and stay for the same cause.
+     * Partitions that should move off a broker, but are blocked for the same reason.
      *
      * @param obstacle such as NOT_DEAD_YET, NO_BROKER or NO_ROOM. Later versions may add more
-     * @param cure what an operator can do; empty if the obstacle passes by itself
-     * @param isBlocking healing or a decommission cannot proceed unless somebody acts
-     * @param partitionCount of all, as {@code partitions} may have only the first 100
+     * @param cure what an operator can do; empty if the problem resolves itself
+     * @param isBlocking healing or a decommission cannot proceed until an operator acts
+     * @param partitionCount the total number of partitions; {@code partitions} has at most the first 100
      */
     public record Holdup(
             int brokerId,
@@ -83,7 +83,7 @@ public record BalanceDescription(
             int partitionCount,
             List<TopicPartition> partitions) {}
 
-    /** Empty for a broker about which there is nothing to say. */
+    /** Returns the state of a broker, or empty if there is nothing to report about it. */
     public Optional<Broker> broker(int id) {
         return brokers.stream().filter(broker -> broker.id() == id).findFirst();
     }

@@ -19,7 +19,7 @@ import io.lograft.proto.v1.UndrainBrokerRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Builds the requests of {@link Admin} about brokers and their log directories. For all threads. */
+/** Builds and sends the requests of {@link Admin} about brokers and their log directories. Thread-safe. */
 final class BrokerCalls {
 
     private final AdminCalls calls;

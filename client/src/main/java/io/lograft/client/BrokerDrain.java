@@ -1,7 +1,7 @@
 package io.lograft.client;
 
 /**
- * How far the draining of a broker is.
+ * The progress of a drain, which takes a broker out of all leaderships and ISRs.
  *
  * <pre>{@code
  * BrokerDrain drain = admin.drainBroker(2);
@@ -10,14 +10,14 @@ package io.lograft.client;
  *
  * <p>Immutable.
  *
- * @param brokerEpoch the registration that drains; a restart of the broker gets another, which does not
+ * @param brokerEpoch the epoch of the draining registration; a restart begins a new epoch and ends the drain
  * @param partitionsChanged partitions whose leader or in-sync set this call changed
  * @param leadershipsLeft partitions that it still leads
- * @param inSyncLeft partitions that it is still in the in-sync set of
+ * @param inSyncLeft partitions whose ISR still contains it
  */
 public record BrokerDrain(int brokerId, long brokerEpoch, int partitionsChanged, int leadershipsLeft, int inSyncLeft) {
 
-    /** True where the cluster can do without the broker. */
+    /** Returns true if the broker leads no partition and is in no ISR. */
     public boolean isComplete() {
         return leadershipsLeft == 0 && inSyncLeft == 0;
     }

@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Whether a broker takes part in the cluster, and why not.
+ * Describes whether a broker is fenced or draining, and why.
  *
  * <pre>{@code
  * admin.describeFencing().stream().filter(BrokerFencing::isFenced).forEach(b -> System.out.println(b.reason()));
@@ -14,8 +14,9 @@ import java.util.Optional;
  *
  * @param isFenced it leads nothing and is in no in-sync set that has a live member
  * @param isDraining it leads nothing that another could lead, and joins no in-sync set
- * @param reason why, for a person; empty for a broker that takes part
- * @param since when the broker that answered saw the state begin, by its clock; empty where that was before its time
+ * @param reason a human-readable reason; empty for an active broker
+ * @param since when the responding broker saw this state begin, by its clock; empty if it began before that broker
+ *     started
  * @param leaderCount partitions that it leads
  * @param inSyncCount partitions that have it in their in-sync set
  */

@@ -13,13 +13,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decodes a chunk of batches, as far as there is room for records, and later goes on. Owned by: the consumer's thread.
+ * Decodes a fetched chunk of batches into consumer records. It stops when a poll is full, and resumes in the next one.
+ * Owned by: the consumer's thread.
  */
 final class ChunkReader {
     /** A batch that expands to more is measured first, and decompressed only if there is memory for it. */
     private static final int UNMEASURED_BYTES_MAX = 4 << 20;
 
-    /** About what a header takes beside its bytes, once it is made an object and put into a message. */
+    /** The estimated memory overhead of one header as an object in a message. */
     private static final int HEADER_COST_BYTES = 256;
 
     private final HeldBatches held;
@@ -43,14 +44,14 @@ final class ChunkReader {
         return chunk;
     }
 
-    /** Why {@link #read} cannot go on; null if nothing is wrong. */
+    /** Returns why {@link #read} cannot continue, or null if it can. */
     Failure failure() {
         return failure;
     }
 
     /**
-     * Adds records until {@code out} has {@code max}; answers true once the chunk has no more. At damage every call
-     * answers false, and {@link #failure} describes it.
+     * Adds records until {@code out} has {@code max}, and returns true once the chunk is exhausted. After corrupt data,
+     * every call returns false, and {@link #failure} describes the error.
      */
     boolean read(ConsumerPartition partition, List<ConsumerRecord> out, int max) {
         while (failure == null) {
@@ -91,7 +92,7 @@ final class ChunkReader {
         }
     }
 
-    /** Nothing more is read from the chunk. */
+    /** Marks the chunk as consumed, so that its memory can be released. */
     void finish() {
         held.finished((long) plainBytes + chunk.sizeBytes());
     }

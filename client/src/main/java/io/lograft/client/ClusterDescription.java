@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The cluster as one of its brokers sees it.
+ * The brokers, controller and partition health of a cluster, as one broker sees them.
  *
  * <pre>{@code
  * ClusterDescription cluster = admin.describeCluster();
@@ -22,7 +22,7 @@ import java.util.List;
  * @param belowMinimumPartitions partitions that have a leader, but refuse records with {@link Acks#ALL}, as fewer
  *     replicas are in sync than {@code min.insync.replicas}
  * @param examples names of some of these partitions
- * @param gaps what the cluster lacks besides replicas
+ * @param gaps problems other than missing replicas
  */
 public record ClusterDescription(
         String clusterId,
@@ -39,7 +39,7 @@ public record ClusterDescription(
         int belowMinimumPartitions,
         Examples examples,
         Gaps gaps) {
-    /** Without gaps. */
+    /** Creates a description with empty {@code gaps}. */
     public ClusterDescription(
             String clusterId,
             int answeredBy,
@@ -71,7 +71,10 @@ public record ClusterDescription(
                 new Gaps(0, List.of(), List.of(), false));
     }
 
-    /** For callers written before the last components were added. */
+    /**
+     * Creates a description without {@code belowMinimumPartitions}, {@code examples} and {@code gaps}, for backward
+     * compatibility.
+     */
     public ClusterDescription(
             String clusterId,
             int answeredBy,
@@ -101,7 +104,8 @@ public record ClusterDescription(
     }
 
     /**
-     * The first few partitions in each kind of trouble, as {@code topic-number}; the counts say how many there are.
+     * The first few partitions in each unhealthy state, as {@code topic-number}. The cluster description has the
+     * totals.
      *
      * <pre>{@code
      * cluster.examples().offline().forEach(System.out::println);
@@ -110,7 +114,7 @@ public record ClusterDescription(
     public record Examples(List<String> underReplicated, List<String> offline, List<String> belowMinimum) {}
 
     /**
-     * What keeps a cluster from being healthy although its brokers are live. Brokers before 0.3.0 report nothing here.
+     * Problems that make a cluster unhealthy although its brokers are live. Brokers before 0.3.0 report none.
      *
      * <pre>{@code
      * boolean lacksVoters = cluster.voters().size() < cluster.gaps().wantedVoterCount();
@@ -162,7 +166,7 @@ public record ClusterDescription(
             boolean isControllerOnly,
             List<Sickness> sicknesses) {
 
-        /** For a healthy broker. */
+        /** Creates the description of a healthy broker. */
         public Broker(
                 int id,
                 String host,
@@ -196,7 +200,7 @@ public record ClusterDescription(
                     List.of());
         }
 
-        /** For a broker that may hold replicas. */
+        /** Creates the description of a healthy broker that may hold replicas. */
         public Broker(
                 int id,
                 String host,
@@ -228,7 +232,7 @@ public record ClusterDescription(
                     false);
         }
 
-        /** Without a rack. */
+        /** Creates the description of a healthy broker without a rack. */
         public Broker(
                 int id,
                 String host,
@@ -260,7 +264,7 @@ public record ClusterDescription(
     }
 
     /**
-     * The controller's verdict on a live broker, or on one of its log directories.
+     * A health problem that the controller has found in a live broker, or in one of its log directories.
      *
      * <pre>{@code
      * broker.sicknesses().forEach(sickness -> System.out.println(sickness.description()));
@@ -272,7 +276,7 @@ public record ClusterDescription(
      * @param description a sentence that names the broker and the symptom
      */
     public record Sickness(String kind, String stage, String directoryId, String description, Instant since) {
-        /** True if the symptom has gone, and the broker or the directory returns by itself. */
+        /** Returns true if the symptom has gone, and the broker or directory will return to service automatically. */
         public boolean isOnProbation() {
             return stage.equals("probation");
         }

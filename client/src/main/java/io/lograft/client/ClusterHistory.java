@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * What the brokers have measured in the last hour. A broker loses its part when it stops.
+ * Time series of the brokers' metrics for the last hour. A broker loses its series when it stops.
  *
  * <pre>{@code
  * ClusterHistory history = admin.operations().history("orders", "");
@@ -18,22 +18,22 @@ import java.util.List;
  * @param end the time of the last value of every series
  * @param step the time between two values
  * @param series none for a topic or group whose values were all 0
- * @param silentBrokers are down or did not answer in time, so their parts are missing
+ * @param silentBrokers brokers whose series are missing, because they are down or did not respond in time
  * @param isIncomplete a broker has more active topics and groups than it keeps series for
  */
 public record ClusterHistory(
         Instant end, Duration step, List<Series> series, List<Integer> silentBrokers, boolean isIncomplete) {
 
     /**
-     * One broker's values of one measure.
+     * The time series of one metric on one broker.
      *
      * <pre>{@code
      * float newest = series.values().get(series.values().size() - 1);
      * }</pre>
      *
-     * @param measure {@code produced_records}, {@code produced_bytes} or {@code fetched_bytes} per second; {@code
-     *     commit_ms_p50}, {@code commit_ms_p99}, {@code lag_records}, {@code lag_seconds}, {@code dead_records} of a queue, {@code
-     *     cpu_cores} in use, or {@code heap_bytes}
+     * @param measure {@code produced_records}, {@code produced_bytes} or {@code fetched_bytes} per second;
+     *     {@code commit_ms_p50}, {@code commit_ms_p99}, {@code lag_records}, {@code lag_seconds}, {@code dead_records}
+     *     of a queue, {@code cpu_cores} in use, or {@code heap_bytes}
      * @param topic empty for the total of the broker
      * @param groupId the group or queue; empty for all but lag and dead records
      * @param values the oldest first; NaN where nothing was measured
@@ -41,7 +41,7 @@ public record ClusterHistory(
     public record Series(String measure, int brokerId, String topic, String groupId, List<Float> values) {}
 
     /**
-     * How far a group was behind in a topic at the last sample.
+     * A group's lag in a topic at the last sample.
      *
      * <pre>{@code
      * admin.operations().lags("orders", List.of()).forEach(lag -> System.out.println(lag.groupId()));

@@ -22,10 +22,9 @@ import java.util.concurrent.Flow;
 import java.util.regex.Pattern;
 
 /**
- * Reads committed records of partitions, each from a position of its own: of those that its group gives it, or of
- * explicitly chosen ones. The leaders push batches ahead, up to {@link ConsumerOptions#prefetchBytes}; {@link #poll}
- * decodes them. When a leader changes, reading goes on behind the last record received: nothing is read twice or left
- * out.
+ * Consumes committed records from partitions that its group assigns, or that you assign manually. The leaders push
+ * batches ahead, up to {@link ConsumerOptions#prefetchBytes}, and {@link #poll} decodes them. After a leader change,
+ * reading continues after the last record received, without duplicates or gaps.
  *
  * <pre>{@code
  * try (Consumer consumer = cluster.consumer("billing").subscribe("orders")) {
@@ -37,14 +36,14 @@ import java.util.regex.Pattern;
  * }
  * }</pre>
  *
- * <p>In a group each record is handed out at least once: records handed out since the last commit come again when
- * partitions move after a failure. By default the positions are committed by themselves (see {@link
- * ConsumerOptions#autoCommit}); with {@link #commit()} the application says itself how far it got. A slow application
- * stays a member until it has not polled for {@link ConsumerOptions#maxPollInterval}.
+ * <p>In a group, delivery is at least once: if partitions move after a failure, the records since the last commit are
+ * delivered again. Offsets are committed automatically by default (see {@link ConsumerOptions#autoCommit}); use
+ * {@link #commit()} to commit them yourself. A slow application stays a member until it has not polled for
+ * {@link ConsumerOptions#maxPollInterval}.
  *
- * <p>For one thread at a time: a second one gets ConcurrentModificationException. Only {@link #wakeup} may be called
- * from any thread. {@link #close} commits, leaves the group and ends the sessions; closing the {@link Lograft} that
- * made the consumer does so, too.
+ * <p>Not thread-safe: concurrent use throws ConcurrentModificationException. Only {@link #wakeup} may be called from
+ * any thread. {@link #close} commits, leaves the group and ends the fetch sessions. Closing the {@link Lograft} that
+ * created the consumer closes it too.
  */
 public final class Consumer implements AutoCloseable {
     private static final long CLOSE_WAIT_NS = 1_000_000_000;
@@ -113,33 +112,36 @@ public final class Consumer implements AutoCloseable {
         return subscribe(List.of(topics));
     }
 
-    /** The same for a collection of topics. */
+    /**
+     * Joins the group, which shares the partitions of these topics among its members. The topics need not exist yet.
+     */
     public Consumer subscribe(Collection<String> topics) {
         return subscribe(topics, null);
     }
 
-    /** The same, and tells the listener which partitions come and go. */
+    /** Subscribes to these topics, and notifies the listener when partitions are assigned or revoked. */
     public Consumer subscribe(Collection<String> topics, RebalanceListener listener) {
         return subscribe(TopicSelection.toTopics(topics), listener);
     }
 
     /**
-     * Joins the group for all topics, also later ones, whose whole name matches. The brokers read the expression, by
-     * RE2's syntax, which is that of Java without the features that need backtracking; flags of the pattern are not
-     * sent.
+     * Subscribes to all current and future topics whose whole name matches. The brokers evaluate the pattern in RE2
+     * syntax, which is Java's without the features that need backtracking. The pattern's flags are ignored.
      */
     public Consumer subscribe(Pattern pattern) {
         return subscribe(pattern, null);
     }
 
-    /** The same, and tells the listener which partitions come and go. */
+    /**
+     * Subscribes like {@link #subscribe(Pattern)}, and notifies the listener when partitions are assigned or revoked.
+     */
     public Consumer subscribe(Pattern pattern, RebalanceListener listener) {
         return subscribe(TopicSelection.toPattern(pattern.pattern()), listener);
     }
 
     /**
-     * Joins the group for these topics and for all, also later ones, whose whole name matches the expression, which is
-     * in RE2's syntax as it stands; members with {@link GroupProtocol#CLASSIC} read it themselves, by Java's.
+     * Subscribes to these topics, and to all current and future topics whose whole name matches the RE2 expression.
+     * With {@link GroupProtocol#CLASSIC}, the consumer evaluates the expression itself, in Java's syntax.
      */
     public Consumer subscribe(Collection<String> topics, String expression, RebalanceListener listener) {
         return subscribe(new TopicSelection(List.copyOf(topics), expression), listener);
@@ -159,7 +161,8 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * Leaves the group, after a commit and {@link RebalanceListener#onRevoked}; without a group: reads nothing more.
+     * Stops reading all partitions. A group member leaves its group, after a commit and
+     * {@link RebalanceListener#onRevoked}.
      */
     public void unsubscribe() {
         enter();
@@ -174,16 +177,19 @@ public final class Consumer implements AutoCloseable {
         }
     }
 
-    /** All partitions of a topic. Waits for metadata; throws {@link LograftException} where there is no such topic. */
+    /**
+     * Returns all partitions of a topic, waiting for metadata if necessary. Throws {@link LograftException} if the
+     * topic does not exist.
+     */
     public List<TopicPartition> partitionsOf(String topic) {
         return questions.partitionsOf(topic);
     }
 
     /**
-     * Reads these partitions and no others from now on. Partitions read before keep their positions; new ones start at
-     * the offset that the group has committed, without a group or such an offset as {@link ConsumerOptions#offsetReset}
-     * says, unless the application seeks. Throws {@link LograftException} for an unknown topic or partition, and
-     * IllegalStateException for a member of a group.
+     * Replaces the assignment with these partitions. Those already assigned keep their positions. Unless you seek, new
+     * ones start at the group's committed offset, or by {@link ConsumerOptions#offsetReset} if there is none. Throws
+     * {@link LograftException} for an unknown topic or partition, and IllegalStateException if the consumer is
+     * subscribed.
      */
     public void assign(Collection<TopicPartition> partitions) {
         enter();
@@ -198,9 +204,8 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * Reads all partitions of these topics, besides those assigned already, without a group that shares them. As {@link
-     * #assign(Collection)}, which ends it; but partitions that are added to the topics later come by themselves, and
-     * are read from their start.
+     * Adds all partitions of these topics to the manual assignment. Partitions that are added to the topics later are
+     * assigned automatically and read from their start, until you call {@link #assign(Collection)}.
      */
     public void assignTopics(Collection<String> topics) {
         Set<TopicPartition> all = new LinkedHashSet<>(assigned.byName().keySet());
@@ -210,24 +215,24 @@ public final class Consumer implements AutoCloseable {
         runtime.watch(Set.copyOf(topics), feed::signalStep);
     }
 
-    /** The same for partitions that are written out. */
+    /** Replaces the assignment with these partitions. See {@link #assign(Collection)}. */
     public void assign(TopicPartition... partitions) {
         assign(List.of(partitions));
     }
 
-    /** The partitions that are read now. */
+    /** Returns the partitions that are currently assigned. */
     public Set<TopicPartition> assignment() {
         return assigned.names();
     }
 
-    /** Goes on at this offset. Throws IllegalArgumentException for a partition that is not assigned. */
+    /** Sets the offset of the next record to read. Throws IllegalArgumentException if the partition is not assigned. */
     public void seek(TopicPartition partition, long offset) {
         seek(partition, OffsetAndMetadata.of(offset));
     }
 
     /**
-     * The same for an offset that you have stored together with the {@link ConsumerRecord#leaderEpoch} of the record before
-     * it. If the partition has lost that record, the consumer learns of it as it does for a group's committed offset.
+     * Seeks to an offset that you have stored together with the {@link ConsumerRecord#leaderEpoch} of the record before
+     * it. If the partition has lost that record, the consumer detects the truncation as it does for a committed offset.
      */
     public void seek(TopicPartition partition, OffsetAndMetadata position) {
         enter();
@@ -238,12 +243,12 @@ public final class Consumer implements AutoCloseable {
         }
     }
 
-    /** Goes on at the oldest record; without partitions: in all of them. */
+    /** Seeks to the oldest record of these partitions, or of all assigned partitions if none are given. */
     public void seekToBeginning(TopicPartition... partitions) {
         seekAll(partitions, LogEdge.EARLIEST);
     }
 
-    /** Goes on behind the newest committed record as of now; without partitions: in all of them. */
+    /** Seeks past the newest committed record of these partitions, or of all assigned partitions if none are given. */
     public void seekToEnd(TopicPartition... partitions) {
         seekAll(partitions, LogEdge.LATEST);
     }
@@ -261,8 +266,9 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * Offset of the next record that {@link #poll} returns. Where that is an end of the log not asked for yet, asks for
-     * it. Throws {@link LograftException} with OFFSET_OUT_OF_RANGE where the partition has no position.
+     * Returns the offset of the next record that {@link #poll} returns. Queries the leader if a seek to the start or
+     * end is not resolved yet. Throws {@link LograftException} with OFFSET_OUT_OF_RANGE if the partition has no
+     * position.
      */
     public long position(TopicPartition partition) {
         enter();
@@ -290,7 +296,7 @@ public final class Consumer implements AutoCloseable {
         }
     }
 
-    /** Goes on with paused partitions. */
+    /** Resumes fetching from paused partitions. */
     public void resume(Collection<TopicPartition> partitions) {
         enter();
         try {
@@ -301,12 +307,13 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * The next records, in offset order per partition; waits up to {@code timeout} for the first one. Empty when the
-     * time is over or {@link #wakeup} was called. Throws {@link LograftException} where the application has to decide:
-     * OFFSET_OUT_OF_RANGE with {@link OffsetReset#ERROR}, LOG_TRUNCATED, CORRUPT_BATCH, UNKNOWN_TOPIC. The partition's
-     * position stays, and other partitions can still be polled. After UNKNOWN_TOPIC, each poll that would return
-     * nothing throws again, until the partition is assigned again, or a seek tells where to begin in the topic that has
-     * its name now.
+     * Returns the next records, in offset order for each partition, waiting up to {@code timeout} for the first. The
+     * list is empty after a timeout or {@link #wakeup}.
+     *
+     * <p>Throws {@link LograftException} if the application has to decide: OFFSET_OUT_OF_RANGE with
+     * {@link OffsetReset#ERROR}, LOG_TRUNCATED, CORRUPT_BATCH or UNKNOWN_TOPIC. The partition keeps its position, and
+     * other partitions can still be polled. After UNKNOWN_TOPIC, each poll that would be empty throws again, until you
+     * assign the partition again or seek in the recreated topic.
      */
     public List<ConsumerRecord> poll(Duration timeout) {
         return poll(timeout, Integer.MAX_VALUE);
@@ -338,7 +345,7 @@ public final class Consumer implements AutoCloseable {
             return;
         }
         long durationNs = System.nanoTime() - startNs;
-        // Records that are polled one by one share a sum for each chunk.
+        // When records are polled one by one, the lag is summed only once for each chunk.
         if (recordCount != 1 || sizeBytes > 0 || observedLag <= 1) {
             observedLag = assigned.byName().values().stream()
                     .mapToLong(partition -> partition.lag().orElse(0))
@@ -363,18 +370,18 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * The records one by one, by polls as they are needed; waits for more until the consumer is closed or its thread
-     * interrupted. A commit, also that of {@link #close}, covers the records up to the one for which {@code hasNext} was
-     * last true, which in a for loop is the current one.
+     * Returns an iterable that polls as needed, and waits for more records until the consumer is closed or its thread
+     * is interrupted. A commit, including that of {@link #close}, covers the records up to the one for which
+     * {@code hasNext} was last true. In a for loop, that is the current record.
      */
     public Iterable<ConsumerRecord> records() {
         return () -> new RecordIterator(this);
     }
 
     /**
-     * Hands the records to one subscriber, as many as it asks for, on a daemon thread of its own, which is the
-     * consumer's thread from the subscription on. Cancelling closes the consumer; closing it completes the subscriber.
-     * A record at which the subscriber throws is not committed, nor are those behind it.
+     * Returns a publisher of the records for one subscriber, with backpressure. From the subscription on, a dedicated
+     * daemon thread owns the consumer. Cancelling closes the consumer, and closing the consumer completes the
+     * subscriber. If the subscriber throws, that record and those after it are not committed.
      */
     public Flow.Publisher<ConsumerRecord> publisher() {
         return new RecordPublisher(this);
@@ -390,34 +397,37 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * Tells the listener instead of the log why records do not come, as when a partition has no leader. It is called
-     * inside {@link #poll}.
+     * Sends warnings to this listener instead of the log. They explain why no records arrive, for example because a
+     * partition has no leader. The listener is called inside {@link #poll}.
      */
     public void onWarning(java.util.function.Consumer<String> listener) {
         warnings.sendTo(listener);
     }
 
-    /** Returns why records do not come right now. Ask before you take an empty poll for the end, as a warning takes seconds. */
+    /**
+     * Returns the current reasons why no records arrive. Check them before you treat an empty poll as the end, because
+     * warnings are only issued after some seconds.
+     */
     public List<String> currentWarnings() {
         return List.copyOf(warnings.current(assigned.byName().keySet(), group).values());
     }
 
-    /** Makes a poll that waits, or else the next one, return. May be called from any thread. */
+    /** Makes the waiting poll return, or the next poll if none is waiting. May be called from any thread. */
     public void wakeup() {
         feed.wakeUp();
     }
 
-    /** Makes a poll that waits look after the group. */
+    /** Wakes a waiting poll, so that it processes group events. */
     private void signalStep() {
         feed.signalStep();
     }
 
-    /** Commits how far {@link #poll} got in all partitions, and waits; a failure is a {@link LograftException}. */
+    /** Commits the positions of all partitions, and waits. Throws {@link LograftException} on failure. */
     public void commit() {
         commit(positions());
     }
 
-    /** The same for offsets that the application tells: each that of the next record to read. */
+    /** Commits these offsets, and waits. Each is the offset of the next record to read. */
     public void commit(Map<TopicPartition, OffsetAndMetadata> offsets) {
         enter();
         try {
@@ -456,7 +466,10 @@ public final class Consumer implements AutoCloseable {
         }
     }
 
-    /** The group's committed offsets; partitions without one are left out. Asks the coordinator, and waits for transactions that have offsets pending in them. */
+    /**
+     * Fetches the group's committed offsets from the coordinator, omitting partitions without one. Waits for
+     * transactions that have offsets pending in these partitions.
+     */
     public Map<TopicPartition, OffsetAndMetadata> committed(Set<TopicPartition> partitions) {
         enter();
         try {
@@ -468,8 +481,8 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * Records between the position and the newest high watermark that came with data, but for those that are deleted;
-     * empty while either is unknown.
+     * Returns the number of records between the position and the last fetched high watermark, excluding deleted
+     * records. Empty while either offset is unknown.
      */
     public OptionalLong lag(TopicPartition partition) {
         enter();
@@ -481,26 +494,26 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * Why the partition's next records cannot be read. A failure of storage, such as a missing object, shows at once. Any
-     * other, such as a leader that cannot be reached, shows when it has lasted for three seconds. {@link #poll} does not
-     * throw for it, because the consumer retries. Empty once reading works again.
+     * Returns why the partition's next records cannot be read, or empty if reading works. A storage failure, such as a
+     * missing object, shows at once. Any other, such as an unreachable leader, shows after three seconds. {@link #poll}
+     * does not throw these errors, because the consumer retries.
      */
     public Optional<LograftException> readFailure(TopicPartition partition) {
         return runtime.readFailure(partition).map(failure -> new LograftException(failure));
     }
 
     /**
-     * How far {@link #poll} got in the partitions that are read: for each the offset of the next record. Does not wait,
-     * and leaves out those whose position is not known yet.
+     * Returns the offset of the next record of each assigned partition. Does not block, and omits partitions whose
+     * position is not known yet.
      */
     public Map<TopicPartition, OffsetAndMetadata> positions() {
         return assigned.positions();
     }
 
     /**
-     * Who this consumer is in its group, for {@link TransactionalProducer#sendOffsets(GroupGeneration, Map)} of these
-     * partitions. Throws {@link LograftException} with UNKNOWN_MEMBER if it has lost them, and IllegalStateException if
-     * it commits automatically.
+     * Returns the group metadata that {@link TransactionalProducer#sendOffsets(GroupGeneration, Map)} needs for these
+     * partitions. Throws {@link LograftException} with UNKNOWN_MEMBER if the consumer has lost them, and
+     * IllegalStateException if auto-commit is on.
      */
     public GroupGeneration groupGeneration(Collection<TopicPartition> partitions) {
         enter();
@@ -518,22 +531,28 @@ public final class Consumer implements AutoCloseable {
         return group;
     }
 
-    /** The log start offset of each partition. */
+    /** Returns the log start offset of each partition. */
     public Map<TopicPartition, Long> beginningOffsets(Collection<TopicPartition> partitions) {
         return questions.ends(partitions, new OffsetLookup.Earliest());
     }
 
-    /** The end of each partition: its last stable offset, or its high watermark with {@link Isolation#UNCOMMITTED}. */
+    /** Returns the last stable offset of each partition, or its high watermark with {@link Isolation#UNCOMMITTED}. */
     public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) {
         return questions.ends(partitions, new OffsetLookup.Latest(isolation));
     }
 
-    /** For each partition the first record at or after a time in milliseconds; none where there is no such record. */
+    /**
+     * Returns the offset of each partition's first record at or after a time in milliseconds. Partitions without such a
+     * record are omitted.
+     */
     public Map<TopicPartition, OffsetAndTimestamp> offsetsForTimes(Map<TopicPartition, Long> timesMs) {
         return questions.forTimes(timesMs, isolation);
     }
 
-    /** The newest end, as in {@link #endOffsets}, that came with data; -1 before any did. */
+    /**
+     * Returns the end offset, as defined by {@link #endOffsets}, that came with the last fetched data, or -1 if none
+     * has arrived.
+     */
     public long lastKnownHighWatermark(TopicPartition partition) {
         return runtime.highWatermark(partition);
     }
@@ -542,15 +561,14 @@ public final class Consumer implements AutoCloseable {
         return isClosed;
     }
 
-    /** Closed, or about to be. */
+    /** Returns true if the consumer is closed or closing. */
     boolean isEnding() {
         return isClosed || closer != null;
     }
 
     /**
-     * Commits (see {@link ConsumerOptions#autoCommit}), leaves the group, and ends the sessions. Called while another
-     * thread is in {@link #poll}, wakes that up first; where it does not come back within a second, nothing is
-     * committed.
+     * Commits (see {@link ConsumerOptions#autoCommit}), leaves the group, and ends the fetch sessions. If another
+     * thread is in {@link #poll}, wakes it first. If that poll does not return within a second, nothing is committed.
      */
     @Override
     public void close() {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * How a consumer works.
+ * The configuration of a {@link Consumer}.
  *
  * <pre>{@code
  * ConsumerOptions options = ConsumerOptions.builder()
@@ -20,25 +20,27 @@ import java.util.Objects;
  *
  * <p>Immutable.
  *
- * @param offsetReset where to start without a position, and after retention deleted the position; EARLIEST
- * @param prefetchBytes bytes of batches that may be on their way or wait to be polled; 32 MiB
- * @param partitionBytesMax greatest size of one partition's data in one answer; 1 MiB
- * @param pollRecordsMax most records that one poll returns; 2,000
- * @param verifiesChecksums checks the CRC of every batch; true
- * @param autoCommit of a group: how often polled records are committed in a later poll, and before partitions are given
- *     up; 5 s. Zero: never, the application commits
- * @param maxPollInterval of a group: a consumer that does not poll for this long leaves; 5 min
- * @param sessionTimeout of a group: a consumer that sends no heartbeat for this long is taken for dead; zero, the
- *     default: as the broker has it
- * @param rebalanceTimeout of a group: how long giving up partitions may take; zero, the default: as the broker has it
- * @param groupInstanceId makes the consumer a static member: after a restart within the session timeout it gets the
- *     partitions that it had before. Empty, the default: a dynamic one
- * @param groupProtocol whether the coordinator or a member assigns; CONSUMER, the coordinator
- * @param assignors of the classic protocol, the preferred first; range, then cooperative-sticky. With cooperative ones
- *     only, partitions that stay are read on while the group rebalances
- * @param assignor "uniform" or "range", how the coordinator assigns; empty, the default: as the broker has it
- * @param clientId a name for people, shown by descriptions of the group; "java"
- * @param isolation whether records of open and aborted transactions are read; COMMITTED, they are not
+ * @param offsetReset where to start without a position, or after retention has deleted it. Default: EARLIEST
+ * @param prefetchBytes the maximum size of the batches that are in flight or wait to be polled. Default: 32 MiB
+ * @param partitionBytesMax the maximum size of one partition's data in one response. Default: 1 MiB
+ * @param pollRecordsMax the maximum number of records that one poll returns. Default: 2,000
+ * @param verifiesChecksums whether to check the CRC of every batch. Default: true
+ * @param autoCommit in a group, the interval at which a poll commits the records of earlier polls. They are also
+ *     committed before partitions are revoked. Zero disables auto-commit. Default: 5 s
+ * @param maxPollInterval a consumer that does not poll for this long leaves its group. Default: 5 min
+ * @param sessionTimeout a group member that sends no heartbeat for this long counts as dead. Default: zero, for the
+ *     broker's setting
+ * @param rebalanceTimeout how long a group member may take to give up partitions. Default: zero, for the broker's
+ *     setting
+ * @param groupInstanceId makes the consumer a static member, which keeps its partitions if it restarts within the
+ *     session timeout. Default: empty, for a dynamic member
+ * @param groupProtocol whether the coordinator or a member assigns partitions. Default: CONSUMER, the coordinator
+ * @param assignors the assignors for the classic protocol, in order of preference. If all are cooperative, partitions
+ *     that do not move are read during a rebalance. Default: range, then cooperative-sticky
+ * @param assignor the coordinator's assignor, "uniform" or "range". Default: empty, for the broker's setting
+ * @param clientId the name that descriptions of the group show. Default: "java"
+ * @param isolation whether records of open and aborted transactions are read. Default: COMMITTED, which does not read
+ *     them
  * @param rack the consumer's rack or zone: it reads from an in-sync replica with this {@code broker.rack}, if there is
  *     one. Empty, the default: it reads from leaders
  */
@@ -84,7 +86,7 @@ public record ConsumerOptions(
         Objects.requireNonNull(rack, "rack");
     }
 
-    /** Reads from leaders. */
+    /** Creates options without a rack, so that the consumer reads from leaders. */
     public ConsumerOptions(
             OffsetReset offsetReset,
             long prefetchBytes,
@@ -120,7 +122,7 @@ public record ConsumerOptions(
                 "");
     }
 
-    /** Reads committed records only. */
+    /** Creates options with {@code Isolation.COMMITTED} and without a rack. */
     public ConsumerOptions(
             OffsetReset offsetReset,
             long prefetchBytes,
@@ -161,18 +163,18 @@ public record ConsumerOptions(
         }
     }
 
-    /** From the earliest record, 32 MiB of prefetch, checksums verified. */
+    /** Returns the defaults: start at the earliest record, prefetch 32 MiB, and verify checksums. */
     public static ConsumerOptions defaults() {
         return builder().build();
     }
 
-    /** Starts from the defaults. */
+    /** Returns a builder that starts from the defaults. */
     public static Builder builder() {
         return new Builder();
     }
 
     /**
-     * Gathers options, each as its component of {@link ConsumerOptions} says. Not thread-safe.
+     * Builds {@link ConsumerOptions}, which documents each option. Not thread-safe.
      *
      * <pre>{@code
      * ConsumerOptions options = ConsumerOptions.builder().pollRecordsMax(100).build();
@@ -263,7 +265,7 @@ public record ConsumerOptions(
             return this;
         }
 
-        /** Its name in a group; quotas go by {@link Credentials#withClientId}. */
+        /** Sets the consumer's name in its group. Quotas use {@link Credentials#withClientId} instead. */
         public Builder clientId(String value) {
             clientId = value;
             return this;

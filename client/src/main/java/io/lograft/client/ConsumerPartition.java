@@ -12,8 +12,8 @@ import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 
 /**
- * The application's side of one partition being read: the offset of the next record to be handed out, and the count of
- * seeks, by which chunks that were read before one are told from those after it. Owned by: the consumer's thread.
+ * A consumer's state for one assigned partition: the offset of the next record to return, and a generation. Each seek
+ * increments the generation, so that chunks fetched before it can be discarded. Owned by: the consumer's thread.
  */
 final class ConsumerPartition {
     static final long UNKNOWN = -1;
@@ -21,9 +21,9 @@ final class ConsumerPartition {
     private final TopicPartition partition;
     private final ConsumerRuntime runtime;
     private long position = UNKNOWN;
-    /** Where in the log the position will be; null once it is known, or while there is none. */
+    /** The seek target that is not resolved to an offset yet; null if there is none. */
     private LogPlace pendingPlace;
-    /** Is told when the place was found. */
+    /** Receives the offset when the seek target is resolved. */
     private LongConsumer onPositioned = offset -> {};
 
     /** Leader epoch of the last record handed out, -1 if there is none. */
@@ -34,14 +34,16 @@ final class ConsumerPartition {
     /** Why the partition cannot be read until the application seeks or assigns again; null while it can. */
     private Failure failure;
 
-    /** {@code firstGeneration} is above all that another one for the same partition had before. */
+    /**
+     * Creates the state. {@code firstGeneration} must exceed all generations of earlier assignments of the partition.
+     */
     ConsumerPartition(TopicPartition partition, ConsumerRuntime runtime, long firstGeneration) {
         this.partition = partition;
         this.runtime = runtime;
         this.generation = firstGeneration;
     }
 
-    /** How far these were handed out, where that is known. */
+    /** Returns the positions of these partitions, omitting unknown ones. */
     static Map<TopicPartition, OffsetAndMetadata> positions(Map<TopicPartition, ConsumerPartition> partitions) {
         Map<TopicPartition, OffsetAndMetadata> positions = new HashMap<>();
         partitions.forEach((partition, read) -> {
@@ -52,7 +54,10 @@ final class ConsumerPartition {
         return positions;
     }
 
-    /** Records behind the position that are known of and not deleted; empty while nothing is known. */
+    /**
+     * Returns the number of undeleted records between the position and the high watermark, or empty if either is
+     * unknown.
+     */
     OptionalLong lag() {
         long highWatermark = runtime.highWatermark(partition);
         return position == UNKNOWN || highWatermark < 0
@@ -65,7 +70,7 @@ final class ConsumerPartition {
         return failure;
     }
 
-    /** Nothing more can come until the application decides. */
+    /** Marks the partition as unreadable until the application seeks or assigns it again. */
     void fail(Failure why) {
         failure = why;
     }
@@ -78,12 +83,12 @@ final class ConsumerPartition {
         return generation;
     }
 
-    /** True where neither a position nor a place in the log was given. */
+    /** Returns true if the partition has neither a position nor a seek target. */
     boolean isUnpositioned() {
         return position == UNKNOWN && pendingPlace == null;
     }
 
-    /** Where the position will be; null where there is none. */
+    /** Returns the unresolved seek target, or null. */
     LogPlace pendingPlace() {
         return pendingPlace;
     }
@@ -92,7 +97,7 @@ final class ConsumerPartition {
         resumeAt(offset, -1);
     }
 
-    /** The place where it is to go on is here. */
+    /** Resolves the pending seek target to this offset. */
     void settleAt(long offset) {
         LongConsumer found = onPositioned;
         onPositioned = at -> {};
@@ -114,7 +119,10 @@ final class ConsumerPartition {
         beginAt(LogPlace.at(end), offset -> {});
     }
 
-    /** Goes on at this place, and tells on any thread where that is; {@link #UNKNOWN} once the application seeks. */
+    /**
+     * Seeks to a target. {@code found} receives its offset on any thread, or {@link #UNKNOWN} if the application seeks
+     * first.
+     */
     void beginAt(LogPlace place, LongConsumer found) {
         position = UNKNOWN;
         pendingPlace = place;
@@ -130,7 +138,7 @@ final class ConsumerPartition {
         former.accept(UNKNOWN);
     }
 
-    /** The records before this offset, of this leader epoch, were handed out or passed over. */
+    /** Advances the position past records of this leader epoch that were returned or skipped. */
     void advanceTo(long offset, int leaderEpoch) {
         position = offset;
         pendingPlace = null;
@@ -138,7 +146,9 @@ final class ConsumerPartition {
         lastReadEpoch = leaderEpoch;
     }
 
-    /** A look-up ended here. The record before was not read, so nothing is known of its epoch. */
+    /**
+     * Sets the position to the result of an offset lookup. The previous record was not read, so its epoch is unknown.
+     */
     void foundAt(long offset) {
         advanceTo(offset, -1);
     }

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * A record that was read.
+ * A record that a consumer has read.
  *
  * <pre>{@code
  * for (ConsumerRecord record : consumer.poll(Duration.ofSeconds(1))) {
@@ -17,8 +17,8 @@ import java.util.List;
  * }
  * }</pre>
  *
- * <p>Immutable; may be passed between threads. The record points into the batch that it came in and keeps that in
- * memory; {@link #key} and {@link #value} copy their bytes at each call, the buffers do not.
+ * <p>Immutable and thread-safe. The record refers to its batch, and keeps that in memory. {@link #key} and
+ * {@link #value} copy their bytes at each call; the methods that return buffers do not.
  */
 public final class ConsumerRecord {
     private final TopicPartition topicPartition;
@@ -57,7 +57,9 @@ public final class ConsumerRecord {
         return record.offset();
     }
 
-    /** Milliseconds since the epoch: when the record was created or appended, as the topic has it; -1 for none. */
+    /**
+     * Returns the create time or log append time, depending on the topic, in milliseconds since the epoch; -1 for none.
+     */
     public long timestampMs() {
         return record.timestampMs();
     }
@@ -81,12 +83,12 @@ public final class ConsumerRecord {
         return record.value();
     }
 
-    /** The key in place, read-only, or null. */
+    /** Returns a read-only view of the key, or null. */
     public ByteBuffer keyBuffer() {
         return record.keyBuffer();
     }
 
-    /** The value in place, read-only, or null. */
+    /** Returns a read-only view of the value, or null. */
     public ByteBuffer valueBuffer() {
         return record.valueBuffer();
     }

@@ -13,11 +13,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns of lasting problems that keep a consumer from reading. {@code poll} does not throw for them, as they may pass,
- * so it would just be silent. Owned by: the consumer's thread.
+ * Warns of lasting problems that keep a consumer from reading. They may be transient, so {@code poll} does not throw,
+ * and would otherwise stay empty without explanation. Owned by: the consumer's thread.
  */
 final class ConsumerWarnings {
-    /** How often to look, at least while a poll waits. */
+    /** The interval between checks while a poll waits. */
     static final long CHECK_EVERY_NS = 1_000_000_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(Consumer.class);
@@ -37,7 +37,7 @@ final class ConsumerWarnings {
         listener = other;
     }
 
-    /** Looks whether all is well; {@code group} is null for a consumer without one. */
+    /** Issues the warnings that are due. {@code group} is null for a consumer without a group. */
     void check(Collection<TopicPartition> assigned, GroupParticipant group) {
         if (System.nanoTime() - checkedNs < CHECK_EVERY_NS) {
             return;

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The authorities that a client trusts, and its own identity.
+ * A client's TLS and authentication settings: the certificate authorities that it trusts, and its identity.
  *
  * <pre>{@code
  * Credentials alice = Credentials.of(Path.of("security/users/alice")).withClientId("billing");
@@ -29,7 +29,7 @@ import java.util.function.Supplier;
  * <p>Immutable.
  */
 public final class Credentials {
-    /** The variable of the environment that names the directory, for clients that are given no credentials. */
+    /** The environment variable that names the credentials directory for clients that are given no credentials. */
     public static final String VARIABLE = "LOGRAFT_SECURITY";
 
     private final Optional<ClientTls> tls;
@@ -46,31 +46,34 @@ public final class Credentials {
         this.headers = Map.copyOf(headers);
     }
 
-    /** No TLS and no identity, for an open cluster. */
+    /** Returns credentials without TLS or an identity, for an open cluster. */
     public static Credentials none() {
         return new Credentials(Optional.empty(), Map.of());
     }
 
     /**
-     * Sends all calls to a Unix domain socket, whatever the bootstrap address. The program behind it signs in, and carries
-     * each connection to a broker, which relays the calls that are for other brokers.
+     * Returns credentials that send all calls to a Unix domain socket, whatever the bootstrap address. The program
+     * behind it authenticates, and forwards each connection to a broker, which relays calls for other brokers.
      */
     public static Credentials ofTunnel(Path socket) {
         return new Credentials(Optional.empty(), Map.of(), Optional.of(socket));
     }
 
-    /** The credentials in the directory that {@link #VARIABLE} names, or none. */
+    /**
+     * Loads the credentials from the directory that {@link #VARIABLE} names, or returns {@link #none()} if it is not
+     * set.
+     */
     public static Credentials fromEnvironment() {
         String named = System.getenv().getOrDefault(VARIABLE, "");
         return named.isBlank() ? none() : of(Path.of(named));
     }
 
     /**
-     * TLS with the files of a directory, as {@code lograft security} writes them: {@code ca.crt}, and to sign in either
-     * {@code tls.crt} and {@code tls.key}, or {@code user} and {@code password}, or {@code token}. Files that are
-     * renewed count without a restart.
+     * Loads TLS credentials from a directory as {@code lograft security} writes it. It has {@code ca.crt}, and for
+     * authentication either {@code tls.crt} and {@code tls.key}, or {@code user} and {@code password}, or
+     * {@code token}. Renewed files take effect without a restart.
      *
-     * @throws LograftException with INVALID_CONFIG where they cannot be used
+     * @throws LograftException with INVALID_CONFIG if the files cannot be used
      */
     public static Credentials of(Path directory) {
         try {
@@ -95,7 +98,7 @@ public final class Credentials {
     }
 
     /**
-     * TLS that trusts the certificates of a key store, such as a JKS or PKCS#12 file that was loaded.
+     * Returns TLS credentials that trust the certificates of a key store, such as a loaded JKS or PKCS#12 file.
      *
      * @param trustStore null for the authorities that the JVM trusts
      * @throws LograftException with INVALID_CONFIG if it has no certificate
@@ -110,7 +113,8 @@ public final class Credentials {
     }
 
     /**
-     * Signs in by the first private key of a key store, and its certificate. Throws IllegalStateException without TLS.
+     * Returns a copy that authenticates with the first private key of a key store and its certificate. Throws
+     * IllegalStateException without TLS.
      *
      * @throws LograftException with INVALID_CONFIG if there is no such key, or the password is wrong
      */
@@ -123,8 +127,8 @@ public final class Credentials {
     }
 
     /**
-     * Accepts a trusted certificate that does not name the broker's host. Any holder of a server certificate of these
-     * authorities can then pose as a broker. Throws IllegalStateException without TLS.
+     * Returns a copy without host name verification. Any holder of a server certificate from the trusted authorities
+     * can then pose as a broker. Throws IllegalStateException without TLS.
      */
     public Credentials withoutHostCheck() {
         return new Credentials(Optional.of(new ClientTls(neededTls().content(), false)), headers);
@@ -135,26 +139,29 @@ public final class Credentials {
                 () -> new IllegalStateException("this needs TLS: begin with Credentials.trusting(store)"));
     }
 
-    /** Signs in by password, which counts before a certificate. Throws IllegalStateException without TLS. */
+    /**
+     * Returns a copy that authenticates with a password, which takes precedence over a certificate. Throws
+     * IllegalStateException without TLS.
+     */
     public Credentials withPassword(String user, String password) {
         return withBasic(user, () -> password);
     }
 
     /**
-     * Signs in by a JSON Web Token. Throws IllegalStateException without TLS.
+     * Returns a copy that authenticates with a JSON Web Token. Throws IllegalStateException without TLS.
      *
-     * @param token asked for each call on the client's own thread, so it must neither block nor throw
+     * @param token invoked for each call on the client's network thread, so it must neither block nor throw
      */
     public Credentials withToken(Supplier<String> token) {
         return withSecret(() -> "Bearer " + token.get());
     }
 
-    /** The name that quotas know this client by; printable ASCII. */
+    /** Returns a copy with the client id that quotas apply to. It must be printable ASCII. */
     public Credentials withClientId(String clientId) {
         return withHeader(CallHeaders.CLIENT_ID.name(), clientId);
     }
 
-    /** One more header of every call, such as one that a proxy wants; printable ASCII. */
+    /** Returns a copy that adds a header to every call, for example for a proxy. The value must be printable ASCII. */
     public Credentials withHeader(String name, String value) {
         if (!value.matches("[ -~]*")) {
             throw new IllegalArgumentException("the value of " + name + " is not printable ASCII");

@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Refuses a delay during which retention would delete the record. A topic's retention is looked up at its first delayed
- * record, and again each minute. If it cannot be found out, the record is accepted. Safe for use by several threads.
+ * Makes the producer reject a delayed record that retention would delete before it is due. A topic's retention is
+ * looked up at its first delayed record, and cached for a minute. If the lookup fails, the record is accepted.
+ * Thread-safe.
  */
 final class DelayLimits {
     private static final Logger LOG = LoggerFactory.getLogger(DelayLimits.class);
@@ -30,7 +31,9 @@ final class DelayLimits {
         this.session = session;
     }
 
-    /** Null if the record may be sent. Retention counts from the record's timestamp. */
+    /**
+     * Returns why the record must be rejected, or null if it may be sent. Retention counts from the record's timestamp.
+     */
     Failure refusal(ProducerRecord record, long timestampMs) {
         Known known = topics.get(record.topic());
         if ((known == null || known.untilMs() < ClientLoop.nowMs()) && !session.isInLoop()) {
@@ -44,7 +47,9 @@ final class DelayLimits {
         return refusal(record, known.usesAppendTime() ? nowMs : timestampMs, known.retentionMs(), nowMs);
     }
 
-    /** A record that is due already waits for nothing, so its delay cannot be what loses it. */
+    /**
+     * Checks the delay against this retention, and returns null if it fits. A record that is already due always passes.
+     */
     static Failure refusal(ProducerRecord record, long keptFromMs, long retentionMs, long nowMs) {
         long delayMs = record.deliverAtMs() - nowMs;
         if (delayMs <= 0 || record.deliverAtMs() - keptFromMs <= retentionMs) {

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Shows who uses a cluster, and what its brokers are doing.
+ * Admin API that lists a cluster's clients and their traffic, and collects the brokers' debug reports.
  *
  * <pre>{@code
  * for (Diagnostics.Client client : cluster.admin().diagnostics().clients().clients()) {
@@ -22,14 +22,13 @@ import java.util.Map;
  * }
  * }</pre>
  *
- * <p>May be used by many threads at once; has no state and is not closed. All methods block, and throw {@link
- * LograftException}.
+ * <p>Thread-safe and stateless; it need not be closed. All methods block, and throw {@link LograftException}.
  */
 public final class Diagnostics {
     private static final Duration REPORT_TIME = Duration.ofSeconds(20);
 
     /**
-     * What tells one client from another.
+     * The identity of a client.
      *
      * @param clientId empty if the client sends none; {@code (other)} for several ids that a broker does not tell apart
      * @param protocol {@code kafka} or {@code grpc}
@@ -37,7 +36,7 @@ public final class Diagnostics {
      */
     public record Who(String user, String clientId, String protocol, String host) {}
 
-    /** The client's library, as it names itself. Either part may be empty. */
+    /** The client library's name and version, as it reports them. Either may be empty. */
     public record Software(String name, String version) {}
 
     /**
@@ -45,7 +44,7 @@ public final class Diagnostics {
      *
      * @param receivedBytes of requests, so mostly of produced records
      * @param sentBytes of responses, so mostly of fetched records
-     * @param throttledMs for which the client was held back, or told to wait, because of a quota
+     * @param throttledMs the time for which a quota throttled the client
      */
     public record Rates(double requests, double receivedBytes, double sentBytes, double throttledMs) {
         private Rates plus(Rates other) {
@@ -99,12 +98,12 @@ public final class Diagnostics {
         this.calls = calls;
     }
 
-    /** The clients of both protocols. Needs the right to describe the cluster. */
+    /** Lists the gRPC and Kafka clients. Needs permission to describe the cluster. */
     public Clients clients() {
         return clientsOf("");
     }
 
-    /** The same for one user. */
+    /** Lists the clients of one user. Needs permission to describe the cluster. */
     public Clients clientsOf(String user) {
         ListClientsResponse reply = calls.ask(
                 DiagnosticsServiceGrpc.getListClientsMethod(),
@@ -150,14 +149,14 @@ public final class Diagnostics {
     }
 
     /**
-     * The settings, events, metrics, threads and recent log of a broker. Needs the rights to describe the cluster and
-     * its settings.
+     * Returns the settings, events, metrics, threads and recent log of a broker. Needs permission to describe the
+     * cluster and its settings.
      */
     public BrokerReport report(int brokerId) {
         return report(DiagnoseBrokerRequest.newBuilder().setBrokerId(brokerId).build());
     }
 
-    /** The same for the broker that answers, which need not have joined a cluster. */
+    /** Returns the debug report of the responding broker, which need not have joined a cluster. */
     public BrokerReport reportOfAnyBroker() {
         return report(DiagnoseBrokerRequest.getDefaultInstance());
     }

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads topics in a group, turns each record into any number of records, and writes those exactly once. The output of
- * each poll is committed in one transaction with the offsets of its input.
+ * An exactly-once consume-transform-produce loop. It reads topics in a group, and turns each record into any number of
+ * output records. The output of each poll is committed in one transaction with the offsets of its input.
  *
  * <pre>{@code
  * try (ExactlyOnceStage stage = cluster.stage("billing", "billing-1")) {
@@ -25,9 +25,9 @@ import org.slf4j.LoggerFactory;
  * }
  * }</pre>
  *
- * <p>After a rebalance, a timeout or an outage the stage aborts, rewinds and processes the records again. So the function
- * may see a record more than once, and only its result counts once. Run as many stages in a group as you like, each with a
- * transactional id of its own.
+ * <p>After a rebalance, a timeout or an outage the stage aborts, rewinds and processes the records again. So the
+ * function may see a record more than once, and only its result counts once. Run as many stages in a group as you like,
+ * each with a transactional id of its own.
  *
  * <p>One thread runs it. {@link #close} may be called from any thread.
  */
@@ -45,7 +45,10 @@ public final class ExactlyOnceStage implements AutoCloseable {
     /** The offsets of this stage's last commits. */
     private final Map<TopicPartition, Long> committed = new HashMap<>();
 
-    /** A stage of your own parts, which it closes. The consumer needs a group and an {@code autoCommit} of zero. */
+    /**
+     * Creates a stage from your own consumer and producer, which it closes. The consumer needs a group and an
+     * {@code autoCommit} of zero.
+     */
     public ExactlyOnceStage(Consumer consumer, TransactionalProducer producer) {
         this.consumer = consumer;
         this.producer = producer;
@@ -73,7 +76,7 @@ public final class ExactlyOnceStage implements AutoCloseable {
         }
     }
 
-    /** False if the transaction was aborted, and the records come again. */
+    /** Processes one poll in a transaction. Returns false if it was aborted, and the records will be polled again. */
     private boolean process(
             List<ConsumerRecord> records, Function<ConsumerRecord, List<ProducerRecord>> function, int abortsBefore) {
         // Positions also move without records, past markers and aborted records. Committing those brings the lag to 0.
@@ -130,7 +133,10 @@ public final class ExactlyOnceStage implements AutoCloseable {
         }
     }
 
-    /** Partitions come and go only within a poll, before it takes records, so all of these are still assigned. */
+    /**
+     * Seeks back to the first of these records in each partition. They are all still assigned, because assignments
+     * change only in a poll, before it takes records.
+     */
     private void rewind(List<ConsumerRecord> records) {
         Map<TopicPartition, Long> firsts = new HashMap<>();
         records.forEach(record -> firsts.putIfAbsent(record.topicPartition(), record.offset()));

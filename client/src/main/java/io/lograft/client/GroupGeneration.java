@@ -1,8 +1,8 @@
 package io.lograft.client;
 
 /**
- * A consumer's place in its group. A transaction commits offsets under it, so that the group can refuse those of a
- * consumer that has lost its partitions.
+ * A consumer's group, member id and generation, like Kafka's {@code ConsumerGroupMetadata}. A transaction commits
+ * offsets with it, so that the group can fence a consumer that has lost its partitions.
  *
  * <pre>{@code
  * producer.sendOffsets(consumer.groupGeneration(offsets.keySet()), offsets);
@@ -14,7 +14,7 @@ package io.lograft.client;
  * @param generation the generation or member epoch
  */
 public record GroupGeneration(String groupId, String memberId, String instanceId, int generation) {
-    /** For a reader that chooses its partitions itself. The group does not fence it. */
+    /** Returns the value for a consumer with manually assigned partitions. The group does not fence it. */
     public static GroupGeneration outside(String groupId) {
         return new GroupGeneration(groupId, "", "", -1);
     }

@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The application's side of a group: takes partitions in and gives them up between polls, tells the listener, and
- * commits. Owned by: the consumer's thread.
+ * Applies group rebalances to a consumer inside its polls: it adds and revokes partitions, and calls the rebalance
+ * listener. It also commits the consumer's offsets. Owned by: the consumer's thread.
  */
 final class GroupParticipant {
     private static final Logger LOG = LoggerFactory.getLogger(GroupParticipant.class);
@@ -48,7 +48,7 @@ final class GroupParticipant {
     private final GroupRuntime runtime;
     private final String groupId;
     private final long requestTimeoutMs;
-    /** 0: the application commits by itself. */
+    /** The auto-commit interval; 0 if auto-commit is off. */
     private final long autoCommitNs;
 
     private final Map<PartitionId, TopicPartition> names = new HashMap<>();
@@ -62,7 +62,7 @@ final class GroupParticipant {
 
     private CompletableFuture<Failure> autoCommit = CompletableFuture.completedFuture(null);
     private RebalanceListener listener = NO_LISTENER;
-    /** Null while it is no member. */
+    /** Null while the consumer is not subscribed. */
     private TopicSelection subscription;
 
     private Failure failure;
@@ -119,7 +119,7 @@ final class GroupParticipant {
         runtime.subscribe(wanted);
     }
 
-    /** Commits, gives all up and leaves; waits for the coordinator up to the timeout. */
+    /** Commits, revokes all partitions and leaves the group. Waits for the coordinator up to the timeout. */
     void unsubscribe(long timeoutMs) {
         if (!isSubscribed()) {
             return;
@@ -145,7 +145,7 @@ final class GroupParticipant {
         }
     }
 
-    /** Ends the membership; {@code isIdle} false: the consumer's thread is busy, so that nothing can be committed. */
+    /** Ends the membership. If {@code isIdle} is false, the consumer's thread is busy, so nothing is committed. */
     void close(boolean isIdle) {
         long timeoutMs = Math.min(CLOSE_MS_MAX, requestTimeoutMs);
         try {
@@ -165,7 +165,7 @@ final class GroupParticipant {
         }
     }
 
-    /** Takes the steps of a rebalance, and commits if that is due. */
+    /** Applies pending assignment changes, and auto-commits if that is due. */
     void serve() {
         runtime.pollStarted();
         if (isSubscribed()) {
@@ -181,7 +181,7 @@ final class GroupParticipant {
         }
     }
 
-    /** How long {@link #serve} can wait if no step comes. */
+    /** Returns how long the next {@link #serve} can be delayed if the assignment does not change. */
     long quietNs() {
         return autoCommitNs == 0 ? Long.MAX_VALUE : Math.max(1, autoCommitDueNs - System.nanoTime());
     }
@@ -229,7 +229,9 @@ final class GroupParticipant {
         listener.onAssigned(new TreeSet<>(partitions.keySet()));
     }
 
-    /** The group's start in the partition is being looked up; the result has to be told the offset. */
+    /**
+     * Registers a lookup of the group's start offset in a partition. The returned callback must be given the offset.
+     */
     LongConsumer awaitStart(PartitionId partition) {
         return runtime.awaitStart(partition);
     }
@@ -305,7 +307,7 @@ final class GroupParticipant {
         autoCommit = send(offsets, requestTimeoutMs);
     }
 
-    /** Looks at the outcome of the last commit that it made by itself; waits for it. */
+    /** Waits for the last auto-commit, and arranges a retry if it failed. */
     private void settleAutoCommit() {
         Failure refusal = autoCommit.join();
         autoCommit = CompletableFuture.completedFuture(null);
@@ -317,7 +319,7 @@ final class GroupParticipant {
 
     private void commitPositions(Set<TopicPartition> partitions, long timeoutMs) {
         if (session.isInLoop()) {
-            // Closed by a callback: this thread itself carries the commit, so it cannot wait for it.
+            // A callback is closing the consumer. This thread sends the commit, so it cannot wait for it.
             var unused = send(changedPositions(partitions), timeoutMs);
             return;
         }
@@ -337,7 +339,7 @@ final class GroupParticipant {
         return offsets;
     }
 
-    /** Completes with null once the offsets are durable. */
+    /** Commits offsets. The future completes with null once they are durable, or else with the failure. */
     CompletableFuture<Failure> send(Map<TopicPartition, OffsetAndMetadata> offsets, long timeoutMs) {
         Map<PartitionId, CommitPoint> points = new HashMap<>();
         for (Map.Entry<TopicPartition, OffsetAndMetadata> entry : offsets.entrySet()) {
@@ -362,7 +364,7 @@ final class GroupParticipant {
         });
     }
 
-    /** Waits for the metadata of a partition that is not the group's to read now; throws where there is none. */
+    /** Throws unless the partition exists. Waits for metadata if the group has not assigned it. */
     void checkKnown(TopicPartition partition) {
         if (!ids.containsKey(partition)) {
             questions.checkExists(partition);
@@ -380,7 +382,7 @@ final class GroupParticipant {
                 : null;
     }
 
-    /** The group's committed offsets in these partitions, which exist; waits for the coordinator. */
+    /** Fetches the group's committed offsets of these existing partitions, waiting for the coordinator. */
     Map<TopicPartition, OffsetAndMetadata> committed(Set<TopicPartition> partitions) {
         Map<TopicPartition, OffsetAndMetadata> found = new HashMap<>();
         Map<PartitionId, CommitPoint> points = progress(partitions).points();
@@ -393,7 +395,7 @@ final class GroupParticipant {
         return found;
     }
 
-    /** Who this consumer is in its group, for a transaction that commits offsets of these partitions. */
+    /** Returns the member id and generation for a transaction that commits offsets of these partitions. */
     GroupGeneration generation(Collection<TopicPartition> partitions) {
         if (autoCommitNs > 0) {
             throw new IllegalStateException(
@@ -417,7 +419,7 @@ final class GroupParticipant {
         return partitions.stream().map(this::idOf).filter(Objects::nonNull).collect(Collectors.toSet());
     }
 
-    /** All offsets of the group, once no transaction has one pending in these partitions. */
+    /** Fetches all offsets of the group, once no transaction has one pending in these partitions. */
     GroupOffsets progress(Set<TopicPartition> stable) {
         Calls.Reply<GroupOffsets> reply =
                 runtime.committed(idsOf(stable), requestTimeoutMs).join();

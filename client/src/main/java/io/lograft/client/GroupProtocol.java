@@ -1,7 +1,8 @@
 package io.lograft.client;
 
 /**
- * Whether the coordinator or a member assigns the partitions of a group. While a group has members of both protocols, the coordinator assigns.
+ * The rebalance protocol of a consumer, like Kafka's {@code group.protocol}. It decides whether the coordinator or a
+ * member assigns partitions. While a group has members of both protocols, the coordinator assigns.
  *
  * <pre>{@code
  * ConsumerOptions options = ConsumerOptions.builder()
@@ -11,8 +12,8 @@ package io.lograft.client;
  * }</pre>
  */
 public enum GroupProtocol {
-    /** The coordinator, which moves single partitions while all others are read on. */
+    /** The coordinator assigns, as in KIP-848. It moves single partitions while all others continue to be read. */
     CONSUMER,
-    /** One of the members, by {@link ConsumerOptions#assignors}: Kafka's protocol of old. */
+    /** A member assigns, using {@link ConsumerOptions#assignors}. This is Kafka's classic protocol. */
     CLASSIC
 }

@@ -1,8 +1,8 @@
 package io.lograft.client;
 
 /**
- * A consumer's use of its {@link ReadMemory}. A batch that was read to its end stays in memory for as long as records
- * of the current poll point into it. Owned by: the consumer's thread.
+ * Accounts for a consumer's batches in its {@link ReadMemory}. A fully decoded batch stays in memory while records of
+ * the current poll refer to it. Owned by: the consumer's thread.
  */
 final class HeldBatches {
     /** A poll ends once its records keep so much in memory. */
@@ -28,7 +28,7 @@ final class HeldBatches {
         return memory.tryTake(bytes);
     }
 
-    /** Only records that were read already need these bytes from now on. */
+    /** Marks these bytes as needed only by records that are already decoded. */
     void finished(long bytes) {
         finishedBytes += bytes;
     }
@@ -37,7 +37,7 @@ final class HeldBatches {
         return finishedBytes >= POLL_BYTES_MAX && isBounded();
     }
 
-    /** No record that was read so far is needed any more. */
+    /** Releases the finished bytes. Call it when the records decoded so far are no longer needed. */
     void releaseFinished() {
         if (finishedBytes > 0) {
             memory.release(finishedBytes);

@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds where the last records of partitions begin. Markers, aborted records and compaction leave offsets without a
- * record, so it reads back from the end in growing steps. For one thread.
+ * Finds the offset at which the last N records of each partition begin, as for {@code tail}. Transaction markers,
+ * aborted records and compaction leave offsets without a record, so it reads back from the end in growing steps. Not
+ * thread-safe.
  */
 public final class LastRecords {
     private static final Duration POLL = Duration.ofMillis(20);
@@ -24,8 +25,9 @@ public final class LastRecords {
     }
 
     /**
-     * The offset from which each partition has {@code count} records before its end, or its start if it has fewer. If
-     * the time runs out, fewer records may follow. The consumer must be assigned the partitions; seek it afterwards.
+     * Returns the offset from which each partition has {@code count} records before its end, or its start if it has
+     * fewer. After a timeout, fewer records may follow the offset. The consumer must be assigned the partitions; seek
+     * it afterwards.
      */
     public static Map<TopicPartition, Long> find(
             Consumer consumer,
@@ -96,7 +98,7 @@ public final class LastRecords {
         private final long from;
         private final long until;
         private final long wanted;
-        /** The offsets of the last records. Stays empty if the stretch cannot have too many. */
+        /** The offsets of the last records. Stays empty if the range cannot have too many. */
         private final ArrayDeque<Long> last = new ArrayDeque<>();
 
         private long count;

@@ -26,16 +26,16 @@ public record LeaderElection(int partition, int leader, int leaderEpoch, Optiona
      * }</pre>
      */
     public enum Type {
-        /** The first replica in assignment leads, where it is live and in sync. Nothing is lost. */
+        /** Elects the first replica of the assignment, if it is live and in sync. No record is lost. */
         PREFERRED,
         /**
-         * A partition without a leader gets one from whatever replicas live. Committed records may be lost for ever:
-         * only for the case that the replicas that have them do not come back.
+         * Elects any live replica for a partition without a leader. Committed records may be lost permanently, so use
+         * it only if the replicas that have them will not return.
          */
         UNCLEAN
     }
 
-    /** True where the election was held. */
+    /** Returns true if the election took place. */
     public boolean isHeld() {
         return refusal.isEmpty();
     }

@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /**
- * A connection to a Lograft cluster: makes producers, consumers and the admin client, which all share its network
- * thread and its connections, one per broker.
+ * The entry point of the SDK: a connection to a Lograft cluster. It creates producers, consumers and the admin client,
+ * which share its network thread and its one connection to each broker.
  *
  * <pre>{@code
  * try (Lograft cluster = Lograft.connect("localhost:7400")) {
@@ -33,9 +33,8 @@ import java.util.stream.Stream;
  * }
  * }</pre>
  *
- * <p>May be used by many threads at once; one per application is enough. Connects on first use, so an address without a
- * broker is reported by the first call. {@link #close} closes the producers, which sends their waiting records, then
- * the consumers, then the connections.
+ * <p>Thread-safe; one instance per application is enough. It connects on first use, so the first call reports a wrong
+ * address. {@link #close} flushes and closes the producers, then closes the consumers and the connections.
  */
 public final class Lograft implements AutoCloseable {
     private static final Duration TRANSACTION_TIMEOUT = Duration.ofMinutes(1);
@@ -66,17 +65,20 @@ public final class Lograft implements AutoCloseable {
         this.admin = new Admin(session, options.requestTimeout());
     }
 
-    /** Connects with defaults; {@code bootstrap} is {@code host:port,host:port,…}, of which one live one is enough. */
+    /**
+     * Connects with default options. {@code bootstrap} is {@code host:port,host:port,…}, and one live broker among them
+     * is enough.
+     */
     public static Lograft connect(String bootstrap) {
         return connect(LograftOptions.of(bootstrap));
     }
 
-    /** Connects. */
+    /** Connects with these options and {@link Credentials#fromEnvironment}. */
     public static Lograft connect(LograftOptions options) {
         return connect(options, Credentials.fromEnvironment());
     }
 
-    /** The same with these credentials; the other two take {@link Credentials#fromEnvironment}. */
+    /** Connects with these options and credentials. The other overloads use {@link Credentials#fromEnvironment}. */
     public static Lograft connect(LograftOptions options, Credentials credentials) {
         return new Lograft(options, credentials);
     }
@@ -92,8 +94,8 @@ public final class Lograft implements AutoCloseable {
     }
 
     /**
-     * For a proxy that serves many callers: a client whose calls carry one more header. It shares the thread, the
-     * connections and the metadata of this one. Close it first, which closes only its own producers and consumers.
+     * Returns a client that adds a header to its calls, for a proxy that serves many callers. It shares this client's
+     * thread, connections and metadata. Close it before this client; that closes only its own producers and consumers.
      */
     public Lograft withHeader(String name, String value) {
         checkOpen();
@@ -103,20 +105,20 @@ public final class Lograft implements AutoCloseable {
     }
 
     /**
-     * Returns once a broker has described the cluster, and at once after that. Use it before a producer whose block timeout is
-     * too short for a first connection. Throws {@link LograftException} if no broker answers within the request timeout.
+     * Waits until the client has received its first metadata. Use it before a producer whose block timeout is too short
+     * for a first connection. Throws {@link LograftException} if no broker responds within the request timeout.
      */
     public void awaitMetadata() {
         checkOpen();
         new OffsetQuestions(session, options.requestTimeout().toMillis()).awaitFirstView();
     }
 
-    /** A producer with the safe defaults: idempotent, acks from all in-sync replicas. */
+    /** Creates a producer with the safe defaults: idempotent, with acks from all in-sync replicas. */
     public Producer producer() {
         return producer(ProducerOptions.defaults());
     }
 
-    /** A producer; several may be open at once. */
+    /** Creates a producer. Several may be open at once. */
     public Producer producer(ProducerOptions producerOptions) {
         checkOpen();
         Producer producer = new Producer(session, producerOptions);
@@ -125,20 +127,20 @@ public final class Lograft implements AutoCloseable {
         return producer;
     }
 
-    /** A producer of objects, with the safe defaults. */
+    /** Creates a producer that serializes keys and values, with the safe defaults. */
     public <K, V> TypedProducer<K, V> producer(Serializer<K> keys, Serializer<V> values) {
         return producer(keys, values, ProducerOptions.defaults());
     }
 
-    /** A producer of objects. */
+    /** Creates a producer that serializes keys and values. */
     public <K, V> TypedProducer<K, V> producer(
             Serializer<K> keys, Serializer<V> values, ProducerOptions producerOptions) {
         return new TypedProducer<>(producer(producerOptions), keys, values);
     }
 
     /**
-     * A producer whose records are written once by its name and their sequences, even if another process sends them
-     * again.
+     * Creates a producer whose records are deduplicated by its name and their sequences, even if another process sends
+     * them again.
      */
     public NamedProducer namedProducer(String name, ProducerOptions producerOptions) {
         checkOpen();
@@ -149,10 +151,12 @@ public final class Lograft implements AutoCloseable {
     }
 
     /**
-     * How far {@link #namedProducer producers of a name} have come: the last sequence that each partition of a topic
-     * has of it, 0 where none is remembered. All records up to there are written in that partition; in another one some
-     * of them may be missing. So it tells where to go on for a topic of one partition, or an application that knows the
-     * partition of each record; others keep the sequence up to which all records were acknowledged.
+     * Returns the last sequence of a {@link #namedProducer named producer} in each partition of a topic, or 0 if a
+     * partition has none.
+     *
+     * <p>That partition has all of its records up to the sequence, but other partitions may lack earlier ones. So
+     * resume from it only if the topic has one partition, or if you know the partition of each record. Otherwise, store
+     * the sequence up to which all records were acknowledged.
      */
     public Map<TopicPartition, Long> lastSequences(String name, String topic) {
         checkOpen();
@@ -160,14 +164,17 @@ public final class Lograft implements AutoCloseable {
     }
 
     /**
-     * A producer of transactions, which may stay open for a minute. Fences earlier producers of the id, and waits until
-     * their open transaction is aborted.
+     * Creates a transactional producer with a transaction timeout of one minute. Fences earlier producers with this id,
+     * and waits until their open transaction is aborted.
      */
     public TransactionalProducer transactionalProducer(String transactionalId) {
         return transactionalProducer(transactionalId, TRANSACTION_TIMEOUT, ProducerOptions.defaults());
     }
 
-    /** The same; a transaction that is open for longer than {@code timeout} is aborted. */
+    /**
+     * Creates a transactional producer, and fences earlier ones with this id. A transaction that is open for longer
+     * than {@code timeout} is aborted.
+     */
     public TransactionalProducer transactionalProducer(
             String transactionalId, Duration timeout, ProducerOptions producerOptions) {
         checkOpen();
@@ -183,8 +190,8 @@ public final class Lograft implements AutoCloseable {
     }
 
     /**
-     * A stage that reads in a group, processes and writes exactly once. Each running instance needs a transactional id of
-     * its own, and should keep it across restarts.
+     * Creates an exactly-once consume-transform-produce stage. Each running instance needs its own transactional id,
+     * and should keep it across restarts.
      */
     public ExactlyOnceStage stage(String group, String transactionalId) {
         TransactionalProducer producer = transactionalProducer(transactionalId);
@@ -198,35 +205,38 @@ public final class Lograft implements AutoCloseable {
         return stage;
     }
 
-    /** A consumer with defaults, without partitions yet. */
+    /** Creates a consumer with default options and no group. Assign its partitions yourself. */
     public Consumer consumer() {
         return consumer(ConsumerOptions.defaults());
     }
 
-    /** A consumer without partitions yet; several may be open at once. */
+    /** Creates a consumer without a group. Assign its partitions yourself. Several may be open at once. */
     public Consumer consumer(ConsumerOptions consumerOptions) {
         return newConsumer(null, consumerOptions, ReadMemory.UNBOUNDED);
     }
 
-    /** A consumer for a group, with defaults; joins it when it subscribes. */
+    /** Creates a consumer with default options, which joins the group when it subscribes. */
     public Consumer consumer(String group) {
         return consumer(group, ConsumerOptions.defaults());
     }
 
     /**
-     * A consumer for a group: its committed offsets are where reading starts. Joins it when it subscribes; one that is
-     * given its partitions by {@link Consumer#assign} commits without being a member, while the group has none.
+     * Creates a consumer that starts at the group's committed offsets, and joins the group when it subscribes. With
+     * {@link Consumer#assign} it does not join, and can commit only while the group has no members.
      */
     public Consumer consumer(String group, ConsumerOptions consumerOptions) {
         return newConsumer(Objects.requireNonNull(group, "group"), consumerOptions, ReadMemory.UNBOUNDED);
     }
 
-    /** A consumer of objects for a group, with defaults. Others are made by {@link TypedConsumer}'s constructor. */
+    /**
+     * Creates a group consumer that deserializes keys and values, with default options. For other options, use the
+     * constructor of {@link TypedConsumer}.
+     */
     public <K, V> TypedConsumer<K, V> consumer(String group, Deserializer<K> keys, Deserializer<V> values) {
         return new TypedConsumer<>(consumer(group), keys, values);
     }
 
-    /** A consumer whose batches stay within the given memory; for a group, if one is given. */
+    /** Creates a consumer, with or without a group, whose batches stay within the given memory. */
     public Consumer consumerWithin(ReadMemory memory, Optional<String> group, ConsumerOptions consumerOptions) {
         return newConsumer(group.orElse(null), consumerOptions, memory);
     }
@@ -239,12 +249,14 @@ public final class Lograft implements AutoCloseable {
         return consumer;
     }
 
-    /** A worker of a queue, with defaults. It joins the queue when it subscribes, or first asks for records. */
+    /**
+     * Creates a queue worker with default options. It joins the queue when it subscribes, or first requests records.
+     */
     public QueueConsumer queue(String name) {
         return queue(name, QueueOptions.defaults());
     }
 
-    /** A worker of a queue; several may be open at once. */
+    /** Creates a queue worker. Several may be open at once. */
     public QueueConsumer queue(String name, QueueOptions queueOptions) {
         checkOpen();
         workers.removeIf(QueueConsumer::isClosed);
@@ -253,12 +265,12 @@ public final class Lograft implements AutoCloseable {
         return worker;
     }
 
-    /** The operations on queues. */
+    /** Returns the admin API for queues. */
     public Queues queues() {
         return admin.queues();
     }
 
-    /** The admin client, always the same one. */
+    /** Returns the shared admin client. */
     public Admin admin() {
         return admin;
     }
@@ -282,7 +294,7 @@ public final class Lograft implements AutoCloseable {
         return session.observers();
     }
 
-    /** Records of all producers whose outcome is not known yet. */
+    /** Returns the number of pending records of all producers. */
     long waitingRecords() {
         return Stream.concat(
                         producers.stream().map(Producer::stats),

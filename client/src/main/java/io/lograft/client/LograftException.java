@@ -4,8 +4,8 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 
 /**
- * A call failed, and sending it again by hand would not have helped at that moment. {@link #code()} says why, in the
- * words of the wire contract; the message repeats it and has the values that matter.
+ * Thrown when an SDK call fails, and an immediate retry would not have helped. {@link #code()} is the protocol's error
+ * code. The message repeats it, and adds the relevant values.
  *
  * <pre>{@code
  * try {
@@ -47,7 +47,7 @@ public sealed class LograftException extends RuntimeException permits Transactio
         return failure;
     }
 
-    /** Why the call failed. */
+    /** Returns the error code. */
     public ErrorCode code() {
         return failure.code();
     }

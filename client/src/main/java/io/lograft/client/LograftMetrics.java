@@ -9,15 +9,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Micrometer metrics of all producers and consumers of a connection, named {@code lograft.producer.*} and {@code
- * lograft.consumer.*}. The application brings {@code micrometer-core}; no other part of the SDK needs it.
+ * Micrometer metrics for all producers and consumers of a connection, named {@code lograft.producer.*} and
+ * {@code lograft.consumer.*}. Add {@code micrometer-core} to your dependencies; no other part of the SDK needs it.
  *
  * <pre>{@code
  * new LograftMetrics(cluster).bindTo(registry);
  * }</pre>
  *
- * <p>Counts from the moment that it is bound, which any thread may do, once for each registry. There is nothing to
- * close.
+ * <p>Counting starts when it is bound. Any thread may bind it, once for each registry. It need not be closed.
  */
 public final class LograftMetrics implements MeterBinder {
     private static final Logger LOG = LoggerFactory.getLogger(LograftMetrics.class);
@@ -30,7 +29,8 @@ public final class LograftMetrics implements MeterBinder {
     }
 
     /**
-     * With tags on all meters. Connections that share a registry need different ones, or gauges show only the first.
+     * Creates metrics with these tags on all meters. Connections that share a registry need different tags, or gauges
+     * show only the first.
      */
     public LograftMetrics(Lograft cluster, Iterable<Tag> tags) {
         this.cluster = Objects.requireNonNull(cluster, "cluster");

@@ -4,7 +4,7 @@ import io.lograft.client.core.ServerAddress;
 import java.time.Duration;
 
 /**
- * How a client connects.
+ * The bootstrap addresses and timeouts of a {@link Lograft} connection.
  *
  * <pre>{@code
  * LograftOptions options = LograftOptions.of("localhost:7400,localhost:7410")
@@ -22,7 +22,7 @@ public record LograftOptions(String bootstrap, Duration requestTimeout, Duration
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
-    /** Throws IllegalArgumentException for an address that is none, or a timeout that is not positive. */
+    /** Throws IllegalArgumentException for an invalid address, or a timeout that is not positive. */
     public LograftOptions {
         ServerAddress.parseList(bootstrap);
         if (requestTimeout.isNegative() || requestTimeout.isZero() || connectTimeout.isNegative()) {
@@ -31,17 +31,17 @@ public record LograftOptions(String bootstrap, Duration requestTimeout, Duration
         }
     }
 
-    /** Options with defaults: requests take 15 s at most, finding a first broker 10 s of it. */
+    /** Returns the default options: a request timeout of 15 s, and a connect timeout of 10 s within it. */
     public static LograftOptions of(String bootstrap) {
         return new LograftOptions(bootstrap, REQUEST_TIMEOUT, CONNECT_TIMEOUT);
     }
 
-    /** The same with another {@link #requestTimeout}. */
+    /** Returns a copy with this {@link #requestTimeout}. */
     public LograftOptions withRequestTimeout(Duration timeout) {
         return new LograftOptions(bootstrap, timeout, connectTimeout);
     }
 
-    /** The same with another {@link #connectTimeout}. */
+    /** Returns a copy with this {@link #connectTimeout}. */
     public LograftOptions withConnectTimeout(Duration timeout) {
         return new LograftOptions(bootstrap, requestTimeout, timeout);
     }

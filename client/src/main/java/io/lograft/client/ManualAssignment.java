@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Starts and ends the partitions that the application chooses itself. Owned by: the consumer's thread. */
+/**
+ * Implements {@code Consumer.assign}: starts and stops reading the partitions that the application chooses itself.
+ * Owned by: the consumer's thread.
+ */
 final class ManualAssignment {
 
     private final Session session;
@@ -64,7 +67,7 @@ final class ManualAssignment {
         startPositions.unsubscribed();
     }
 
-    /** Begins with partitions that have come to topics that are read as a whole. */
+    /** Starts reading partitions that were added to topics that are assigned as a whole. */
     void beginAdded() {
         whole.forEach((name, id) -> {
             ClusterView.Topic topic = session.metadata().view().topics().get(name);

@@ -12,8 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Turns a connection's activity into the meters that docs/guides/java-sdk.md lists. The meters of batches and polls are kept at
- * hand; the rare ones are looked up in the registry. Safe for use by several threads.
+ * Records an SDK connection's activity in the Micrometer meters that docs/guides/java-sdk.md lists. The meters of
+ * batches and polls are cached; the rare ones are looked up in the registry. Thread-safe.
  */
 final class MeterObserver implements ClientObserver {
     private record FlowMeters(Counter records, Counter bytes, Timer time) {

@@ -28,7 +28,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * An operator's calls about mirrors, which copy the topics of a Kafka or of another Lograft with their offsets.
+ * Admin API for mirrors, which copy topics from a Kafka cluster or another Lograft cluster and preserve their offsets.
  *
  * <pre>{@code
  * MirrorAdmin mirrors = cluster.admin().mirrors();
@@ -37,16 +37,16 @@ import java.util.function.Function;
  * mirrors.promote("old", List.of(), Duration.ofMinutes(1));
  * }</pre>
  *
- * <p>May be used by many threads at once. All methods wait for the answer, and throw {@link LograftException}.
+ * <p>Thread-safe. All methods block, and throw {@link LograftException}.
  */
 public final class MirrorAdmin {
-    /** A broker waits up to half a minute for each answer of a source. */
+    /** A broker waits up to half a minute for each response from a source cluster. */
     private static final Duration SOURCE_TIME = Duration.ofMinutes(2);
 
     private final AdminCalls calls;
 
     /**
-     * The partitions that have become writable, and sentences for the operator.
+     * The result of a promotion or failover: the partitions that have become writable, and notes for the operator.
      *
      * @param groupsAtRisk after a failover, the groups that you must reset before their consumers start
      */
@@ -58,7 +58,7 @@ public final class MirrorAdmin {
     }
 
     /**
-     * A group that has no offsets here that agree with the copied records, so that it could skip some.
+     * A group whose offsets in this cluster do not match the copied records, so that it could skip some.
      *
      * @param topics each is a name, or names some partitions as in {@code orders:0,2}
      * @param command the command that rewinds the group
@@ -73,7 +73,10 @@ public final class MirrorAdmin {
     public record Comparison(
             TopicPartition partition, long equalRecords, long unmatchedRecords, Optional<String> difference) {}
 
-    /** Nothing, or what {@link NewMirror.Feature#ACLS} or {@link NewMirror.Feature#USERS} copies. */
+    /**
+     * Which access entries a mirror copies: none, those of {@link NewMirror.Feature#ACLS}, or those of
+     * {@link NewMirror.Feature#USERS}.
+     */
     public enum AccessScope {
         NONE,
         ACLS,
@@ -89,7 +92,7 @@ public final class MirrorAdmin {
         return create(request(mirror));
     }
 
-    /** Asks the source, and says what {@link #create} would do. */
+    /** Queries the source cluster, and returns what {@link #create} would do. */
     public MirrorPlan plan(NewMirror mirror) {
         return create(request(mirror).setValidateOnly(true));
     }
@@ -133,12 +136,12 @@ public final class MirrorAdmin {
                 answer.getNotesList());
     }
 
-    /** All mirrors, in the order of their names. */
+    /** Returns all mirrors, ordered by name. */
     public List<MirrorDescription> list() {
         return described("");
     }
 
-    /** Throws with UNKNOWN_MIRROR if there is no such mirror. */
+    /** Describes a mirror. Throws with UNKNOWN_MIRROR if it does not exist. */
     public MirrorDescription describe(String name) {
         if (name.isEmpty()) {
             throw new LograftException(ErrorCode.UNKNOWN_MIRROR, "no mirror has an empty name");
@@ -164,7 +167,7 @@ public final class MirrorAdmin {
         alter(change(name, MirrorAction.MIRROR_ACTION_RESUME));
     }
 
-    /** Throws with UNSAFE_CHANGE while the mirror has read-only topics. */
+    /** Deletes a mirror. Throws with UNSAFE_CHANGE while it has read-only topics. */
     public void delete(String name) {
         calls.remove(
                 MirrorServiceGrpc.getAlterMirrorMethod(),
@@ -172,7 +175,7 @@ public final class MirrorAdmin {
                 ErrorCode.UNKNOWN_MIRROR);
     }
 
-    /** Sets the most that each broker fetches; 0 for no limit. It applies from the next fetch on. */
+    /** Limits the rate at which each broker fetches from the source, from the next fetch on. 0 means no limit. */
     public void throttle(String name, long bytesPerSecond) {
         alter(change(name, MirrorAction.MIRROR_ACTION_THROTTLE).setThrottleBytesPerSecond(bytesPerSecond));
     }
@@ -192,8 +195,8 @@ public final class MirrorAdmin {
     }
 
     /**
-     * Waits until the source's topics stand still and everything is copied, and makes them writable here. Throws with
-     * UNSAFE_CHANGE if that does not happen in time.
+     * Waits until the source's topics receive no more records and are fully copied, then makes them writable here.
+     * Throws with UNSAFE_CHANGE after the timeout.
      *
      * @param topics names; empty for all, which ends the mirror
      */
@@ -201,7 +204,10 @@ public final class MirrorAdmin {
         return end(EndMirrorRequest.newBuilder().setName(name).addAllTopics(topics), timeout);
     }
 
-    /** As {@link #promote}, without asking the source. Records that were not copied yet are missing here. */
+    /**
+     * Makes the topics writable like {@link #promote}, but without contacting the source. Records that were not copied
+     * yet are missing here.
+     */
     public Ending failOver(String name, Collection<String> topics, Duration timeout) {
         return end(
                 EndMirrorRequest.newBuilder().setName(name).addAllTopics(topics).setFailover(true), timeout);

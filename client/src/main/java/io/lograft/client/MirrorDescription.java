@@ -8,13 +8,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A mirror, and how far it is.
+ * The options, state and copy progress of a mirror.
  *
  * @param options as it was created, without the features that act only once
  * @param state {@code running}, {@code paused} or {@code ended}
  * @param groupCount the groups whose offsets are copied
- * @param offsetsAge the time since the groups' offsets that are in effect here were read at the source; empty
- *     before the first copy
+ * @param offsetsAge the time since the groups' offsets that are in effect here were read at the source; empty before
+ *     the first copy
  * @param notes sentences about topics and groups that are not copied
  */
 public record MirrorDescription(
@@ -43,7 +43,7 @@ public record MirrorDescription(
             Optional<Duration> lag,
             String note) {
 
-        /** The offsets that the source had, when it last answered, and the copy lacks. */
+        /** Returns how many offsets the copy was behind at the source's last response. */
         public OptionalLong lagRecords() {
             return endOffset.isPresent() && sourceEndOffset.isPresent()
                     ? OptionalLong.of(Math.max(0, sourceEndOffset.getAsLong() - endOffset.getAsLong()))
@@ -60,7 +60,7 @@ public record MirrorDescription(
         return options.name();
     }
 
-    /** The sum over the mirrored partitions; empty if it is not known for one of them. */
+    /** Returns the total lag of the mirrored partitions, or empty if it is unknown for one of them. */
     public OptionalLong lagRecords() {
         List<OptionalLong> lags = partitions.stream()
                 .filter(Partition::isMirrored)
@@ -72,7 +72,7 @@ public record MirrorDescription(
                         lags.stream().mapToLong(OptionalLong::getAsLong).sum());
     }
 
-    /** The greatest that is known of a partition. */
+    /** Returns the greatest known time lag of any partition. */
     public Optional<Duration> lag() {
         return partitions.stream()
                 .flatMap(partition -> partition.lag().stream())

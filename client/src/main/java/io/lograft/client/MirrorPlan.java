@@ -3,7 +3,7 @@ package io.lograft.client;
 import java.util.List;
 
 /**
- * What the creation of a mirror does, or would do.
+ * The topics, groups and ACLs that a new mirror copies, or would copy in a dry run.
  *
  * @param groups the source's groups that have offsets for these topics
  * @param notes sentences for the operator

@@ -11,9 +11,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Writes records under a name and with sequences that the application chooses, so that a record which was written
- * before is not written again, even by another process: an application that remembers its name and how far it got sends
- * everything from there on once more, and the cluster drops the duplicates.
+ * A producer that avoids duplicates across restarts. You choose its name and each record's sequence. After a restart,
+ * even in another process, send everything again from your last saved sequence, and the cluster drops the duplicates.
  *
  * <pre>{@code
  * try (NamedProducer producer = cluster.namedProducer("import-7", ProducerOptions.defaults())) {
@@ -24,28 +23,28 @@ import java.util.concurrent.CompletableFuture;
  * }
  * }</pre>
  *
- * <p>Sequences rise from record to record, starting at 1 or later; gaps are allowed. A record that is sent again needs
- * the same topic, partition and key, and the order of the first time; so a topic should get more partitions, which
- * moves keys, only while nothing is to be sent again. One batch per partition is under way at a time. Before metadata
- * version 2 a gap ends a batch: where speed matters in such a cluster, count records and not bytes.
+ * <p>Sequences start at 1 or higher and must increase; gaps are allowed. A resent record must have the same topic,
+ * partition, key and order as before. Adding partitions remaps keys, so do that only when nothing needs to be resent.
+ * One batch per partition is in flight at a time. Before metadata version 2 a gap ends a batch, so for throughput in
+ * such a cluster, number the records consecutively instead of by byte position.
  *
- * <p>Where a record fails, everything behind it in its partition fails, too, or in its topic if that was not found:
- * close the producer, and send again with another, all from the lowest sequence that failed. Only a failure of the
- * record itself lets the next ones go on: {@code RECORD_TOO_LARGE}, {@code INVALID_REQUEST}, {@code INVALID_TIMESTAMP}
- * where the application set the time, and {@code OUT_OF_ORDER_SEQUENCE} for a sequence that was skipped before. Its
- * sequence is used up then: to write the record after all, give it one above all others.
+ * <p>If a record fails, all later records of its partition fail too, or of its topic if that was not found. Close the
+ * producer, and resend with a new one from the lowest failed sequence. Later records continue only after an error in
+ * the record itself: {@code RECORD_TOO_LARGE}, {@code INVALID_REQUEST}, {@code INVALID_TIMESTAMP} if you set the
+ * timestamp, and {@code OUT_OF_ORDER_SEQUENCE} for a sequence that was skipped earlier. Its sequence is then used up.
+ * To write that record, give it a sequence above all others.
  *
- * <p>After a restart, go on behind the sequence up to which all records were acknowledged; {@link
- * Lograft#lastSequences} tells it for a topic of one partition.
+ * <p>After a restart, continue after the sequence up to which all records were acknowledged. For a topic with one
+ * partition, {@link Lograft#lastSequences} returns it.
  *
- * <p>Each partition remembers a name for {@code producer.id.expiration.ms} (a day) after the last record that it got
- * there. After that time the partition no longer recognises duplicates.
+ * <p>Each partition keeps a name for {@code producer.id.expiration.ms} (a day) after its last record there. After that
+ * it no longer detects duplicates.
  *
  * <p>In a secure cluster each user has separate sequences: the same name under another user is another producer.
  *
- * <p>Two producers must not use a name for different records at the same time. {@link #send} is for one thread at a
- * time (the order of calls is the order of sequences) and may wait as {@link Producer#send} does; callbacks run on the
- * client's network thread. {@link #close} sends the waiting records.
+ * <p>Two producers must not use one name for different records at the same time. Call {@link #send} from one thread at
+ * a time, in sequence order. It may block like {@link Producer#send}. Callbacks run on the client's network thread.
+ * {@link #close} sends the pending records.
  */
 public final class NamedProducer implements AutoCloseable {
     private final Producer producer;
@@ -66,7 +65,7 @@ public final class NamedProducer implements AutoCloseable {
         this.producer = new Producer(session, options, name);
     }
 
-    /** Sends a record; the future has its outcome, a failure as {@link LograftException}. */
+    /** Sends a record. The future completes when it is acknowledged, or fails with {@link LograftException}. */
     public CompletableFuture<RecordMetadata> send(ProducerRecord record, long sequence) {
         SendOutcome.Future outcome = new SendOutcome.Future();
         append(record, sequence, outcome);
@@ -105,7 +104,10 @@ public final class NamedProducer implements AutoCloseable {
         producer.flush();
     }
 
-    /** The partitions of all topics that it has sent to. Each takes about 500 bytes of heap. */
+    /**
+     * Returns the total partition count of the topics that this producer has sent to. Each takes about 500 bytes of
+     * heap.
+     */
     public int partitionCount() {
         return producer.partitionCount();
     }
@@ -116,7 +118,7 @@ public final class NamedProducer implements AutoCloseable {
         producer.close();
     }
 
-    /** The same; a record that is not acknowledged within the time fails. */
+    /** Sends the pending records and closes the producer. Records that are not acknowledged within the timeout fail. */
     public void close(Duration timeout) {
         producer.close(timeout);
     }
@@ -173,7 +175,7 @@ public final class NamedProducer implements AutoCloseable {
             outcome.acknowledged(ack, index);
         }
 
-        /** Where only this record failed, its sequence is missing between those before and behind it. */
+        /** Reports the failure and ends the range of consecutive sequences, because this record may leave a gap. */
         @Override
         public void failed(Failure failure) {
             isRunOver = true;

@@ -6,15 +6,16 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * A mirror that is to be created.
+ * The definition of a mirror, for {@link MirrorAdmin#create}.
  *
  * <pre>{@code
  * NewMirror.of("old", "kafka-1:9092").withTopics(List.of("orders.*")).withConfigFile("old.properties")
  * }</pre>
  *
- * @param source {@code HOST:PORT} of Kafka's protocol, several with commas between
+ * @param source the comma-separated {@code HOST:PORT} addresses of the source's Kafka listeners
  * @param configFile the name of a {@code client.properties} in each broker's {@code mirror.config.dir}; empty for none
- * @param topics regular expressions for whole names, as are the next two; empty for all
+ * @param topics regular expressions that match whole names, like {@code excludedTopics} and {@code groups}; empty for
+ *     all
  * @param groups empty for all
  * @param throttleBytesPerSecond the most that each broker fetches; 0 for no limit
  * @param schemaRegistry the URL of the source's schema registry; empty if no schemas are to be copied
@@ -30,7 +31,7 @@ public record NewMirror(
         Set<Feature> features,
         String schemaRegistry) {
 
-    /** What a mirror does only on request. */
+    /** The optional features of a mirror. */
     public enum Feature {
         /** The topics have a retention of their own, and do not follow the source's log start. */
         KEEP,
@@ -62,7 +63,7 @@ public record NewMirror(
         features = Set.copyOf(features);
     }
 
-    /** A mirror that copies no schemas. */
+    /** Defines a mirror that copies no schemas. */
     public NewMirror(
             String name,
             String source,
@@ -75,7 +76,7 @@ public record NewMirror(
         this(name, source, configFile, topics, excludedTopics, groups, throttleBytesPerSecond, features, "");
     }
 
-    /** A mirror of all topics and groups. */
+    /** Defines a mirror of all topics and groups. */
     public static NewMirror of(String name, String source) {
         return new NewMirror(name, source, "", List.of(), List.of(), List.of(), 0, Set.of());
     }
@@ -121,7 +122,10 @@ public record NewMirror(
                 name, source, configFile, topics, excludedTopics, groups, bytesPerSecond, features, schemaRegistry);
     }
 
-    /** Each schema of this registry is copied with its id, before the records that use it. */
+    /**
+     * Returns a copy that also mirrors this schema registry. Each schema is copied with its id, before the records that
+     * use it.
+     */
     public NewMirror withSchemaRegistry(String url) {
         return new NewMirror(
                 name, source, configFile, topics, excludedTopics, groups, throttleBytesPerSecond, features, url);

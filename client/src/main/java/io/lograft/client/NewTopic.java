@@ -22,22 +22,22 @@ public record NewTopic(String name, int partitionCount, int replicationFactor, M
         configs = Map.copyOf(configs);
     }
 
-    /** With the cluster's defaults. */
+    /** Defines a topic with the cluster's defaults. */
     public static NewTopic of(String name) {
         return new NewTopic(name, 0, 0, Map.of());
     }
 
-    /** The same with this many partitions. */
+    /** Returns a copy with this partition count. */
     public NewTopic withPartitions(int count) {
         return new NewTopic(name, count, replicationFactor, configs);
     }
 
-    /** The same with this many replicas of each partition. */
+    /** Returns a copy with this replication factor. */
     public NewTopic withReplication(int factor) {
         return new NewTopic(name, partitionCount, factor, configs);
     }
 
-    /** The same with one more setting. */
+    /** Returns a copy with this setting added. */
     public NewTopic withConfig(String key, String value) {
         Map<String, String> more = new HashMap<>(configs);
         more.put(key, value);

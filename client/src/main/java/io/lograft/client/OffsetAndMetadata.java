@@ -3,7 +3,7 @@ package io.lograft.client;
 import java.util.Objects;
 
 /**
- * How far a group got in a partition, with a text of its own.
+ * A group's committed offset in a partition, with its leader epoch and optional metadata.
  *
  * <pre>{@code
  * consumer.commit(Map.of(record.topicPartition(), OffsetAndMetadata.of(record.offset() + 1)));
@@ -25,7 +25,7 @@ public record OffsetAndMetadata(long offset, int leaderEpoch, String metadata) {
         }
     }
 
-    /** An offset without a text. */
+    /** Returns an offset without a leader epoch or metadata. */
     public static OffsetAndMetadata of(long offset) {
         return new OffsetAndMetadata(offset, -1, "");
     }

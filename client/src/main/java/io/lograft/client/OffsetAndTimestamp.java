@@ -1,7 +1,7 @@
 package io.lograft.client;
 
 /**
- * Where a search by time ended.
+ * The result of an offset lookup by timestamp.
  *
  * <pre>{@code
  * consumer.offsetsForTimes(Map.of(partition, yesterdayMs))

@@ -15,7 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Blocking look-ups of topics and their offsets. For all threads. */
+/** Blocking lookups of topic metadata and partition offsets, for the SDK's consumer and admin client. Thread-safe. */
 final class OffsetQuestions {
     private static final long TOPIC_WAIT_MS = 5_000;
 
@@ -67,7 +67,10 @@ final class OffsetQuestions {
         return offsets(lookUp(same(partitions, question)));
     }
 
-    /** The same of partitions that are taken to exist: one that does not is waited for as one without a leader is. */
+    /**
+     * Looks up offsets without checking that the partitions exist. A missing partition is waited for like one without a
+     * leader.
+     */
     Map<TopicPartition, Long> existing(Collection<TopicPartition> partitions, OffsetLookup.Question question) {
         return offsets(ask(same(partitions, question)));
     }
@@ -83,7 +86,7 @@ final class OffsetQuestions {
         return found(lookUp(questions));
     }
 
-    /** The offset of a place in the log. */
+    /** Resolves a seek target to an offset. */
     long find(TopicPartition partition, LogPlace place, Isolation isolation) {
         checkExists(partition);
         Calls.Reply<Long> reply = session.offsets()
@@ -95,7 +98,7 @@ final class OffsetQuestions {
         return reply.answer();
     }
 
-    /** The last sequence of a producer with a name, 0 where none is remembered. */
+    /** Returns the last sequence of a named producer in each partition, or 0 if a partition has none. */
     Map<TopicPartition, Long> lastSequences(String producerName, String topic) {
         Map<TopicPartition, Long> sequences = new HashMap<>();
         ask(same(partitionsOf(topic), new OffsetLookup.LastOf(producerName)))
@@ -140,7 +143,7 @@ final class OffsetQuestions {
         return found;
     }
 
-    /** Throws if no broker has ever answered, and none does in time. */
+    /** Waits for the client's first metadata, and throws if no broker responds in time. */
     void awaitFirstView() {
         if (session.metadata().view().isEmpty()) {
             Calls.Reply<ClusterView> reply = session.metadata()

@@ -1,26 +1,26 @@
 package io.lograft.client;
 
 /**
- * Where a consumer starts without a position, and where it goes on when its position no longer exists because retention
- * has deleted it.
+ * Where a consumer starts if it has no position, or if retention has deleted its position. The counterpart of Kafka's
+ * {@code auto.offset.reset}.
  *
  * <pre>{@code
  * Consumer tail = cluster.consumer(ConsumerOptions.builder().offsetReset(OffsetReset.LATEST).build());
  * }</pre>
  */
 public enum OffsetReset {
-    /** At the oldest record: nothing that exists is left out. */
+    /** Starts at the oldest record, so that no existing record is skipped. */
     EARLIEST,
     /**
-     * At the end: earlier records are left out, also where the position was deleted. In a partition that is added while
-     * its topic is read: at its start.
+     * Starts at the end and skips earlier records, also if the position was deleted. A partition that is added while
+     * its topic is being read is read from its start.
      */
     LATEST,
-    /** Nowhere: {@link Consumer#poll} throws until the application seeks. */
+    /** Makes {@link Consumer#poll} throw until the application seeks. */
     ERROR,
     /**
-     * As {@link #LATEST} without a position; but where retention has deleted the position, at the oldest record. So
-     * nothing that still exists is left out once the consumer, or its group, has begun.
+     * Starts like {@link #LATEST} without a position, but at the oldest record if retention has deleted the position.
+     * So no existing record is skipped once the consumer or its group has started.
      */
     FROM_NOW_ON
 }

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The events, load and settings of a running cluster, for operators.
+ * Admin API for the events, load and settings of a running cluster, and for metadata upgrades and backups.
  *
  * <pre>{@code
  * Operations operations = cluster.admin().operations();
@@ -33,8 +33,7 @@ import java.util.Map;
  * operations.alterBrokers(Map.of("log.retention.ms", "3d"), List.of());
  * }</pre>
  *
- * <p>May be used by many threads at once; has no state and is not closed. All methods block, and throw {@link
- * LograftException}.
+ * <p>Thread-safe and stateless; it need not be closed. All methods block, and throw {@link LograftException}.
  */
 public final class Operations {
     /**
@@ -61,7 +60,7 @@ public final class Operations {
         /** The load of an empty, unused partition. */
         public static final Load NONE = new Load(0, 0, 0, 0);
 
-        /** Without offsets. */
+        /** Creates a load with an {@code offsetCount} of 0. */
         public Load(long sizeBytes, double producedRecordsRate, double producedBytesRate, double fetchedBytesRate) {
             this(sizeBytes, producedRecordsRate, producedBytesRate, fetchedBytesRate, 0);
         }
@@ -97,9 +96,9 @@ public final class Operations {
     public record ClusterLoad(Map<TopicPartition, Load> partitions, List<Integer> silentBrokers) {}
 
     /**
-     * A setting as it holds now.
+     * The effective value of a setting, and its source.
      *
-     * @param value empty where the broker works it out of other settings or its machine
+     * @param value empty if the broker derives it from other settings or from its machine
      * @param source "topic", "this broker", "all brokers", a file's path, "the environment", "--set" or "default"
      */
     public record Setting(String name, String value, String source) {}
@@ -120,8 +119,8 @@ public final class Operations {
     }
 
     /**
-     * The events that one broker has seen since its start, the last 2,000 at most, from this metadata index on; the
-     * oldest first.
+     * Returns the events from this metadata index on, oldest first. The responding broker keeps the last 2,000 since
+     * its start.
      */
     public List<Event> events(long fromIndex) {
         ListEventsRequest request =
@@ -132,7 +131,7 @@ public final class Operations {
                 .toList();
     }
 
-    /** Since when each kind of trouble has lasted; never before the start of the broker that answers. */
+    /** Returns when each kind of current problem began, at the earliest when the responding broker started. */
     public Map<Problem, Instant> problems() {
         Map<String, Long> sinceMs = calls.ask(
                         OperationsServiceGrpc.getListProblemsMethod(), ListProblemsRequest.getDefaultInstance())
@@ -146,7 +145,7 @@ public final class Operations {
         return since;
     }
 
-    /** Size and traffic of all partitions. */
+    /** Returns the size and traffic of all partitions. */
     public ClusterLoad load() {
         DescribeLoadResponse reply =
                 calls.ask(OperationsServiceGrpc.getDescribeLoadMethod(), DescribeLoadRequest.getDefaultInstance());
@@ -164,7 +163,10 @@ public final class Operations {
         return new ClusterLoad(partitions, List.copyOf(reply.getSilentBrokersList()));
     }
 
-    /** The brokers that answer in time, but for those before 0.4.0. Empty if you may not describe the cluster. */
+    /**
+     * Describes the processes of the brokers that respond in time, except those before 0.4.0. Empty if you may not
+     * describe the cluster.
+     */
     public List<RunningBroker> runningBrokers() {
         return withoutPartitions().getProcessesList().stream()
                 .map(one -> new RunningBroker(
@@ -178,7 +180,7 @@ public final class Operations {
                 .toList();
     }
 
-    /** The damage that the brokers which answer in time have found, in the topics that you may see. */
+    /** Returns the damaged replicas of the topics that you may see, from the brokers that respond in time. */
     public List<DamagedReplica> damagedReplicas() {
         return withoutPartitions().getDamagedReplicasList().stream()
                 .map(one -> new DamagedReplica(
@@ -196,8 +198,8 @@ public final class Operations {
     }
 
     /**
-     * Rates, latency and lag over the last hour: of a topic, of a group, or, if both are empty, of the brokers and of
-     * the groups that were furthest behind.
+     * Returns the rates, latency and lag of a topic or a group over the last hour. If both arguments are empty, returns
+     * those of the brokers and of the groups that were furthest behind.
      */
     public ClusterHistory history(String topic, String groupId) {
         return ClusterHistory.of(calls.ask(
@@ -209,7 +211,7 @@ public final class Operations {
     }
 
     /**
-     * The lag of groups by topic, as the coordinators sample it every ten seconds.
+     * Returns the lag of groups by topic, which the coordinators sample every ten seconds.
      *
      * @param topic empty for all
      * @param groupIds none for all
@@ -229,12 +231,12 @@ public final class Operations {
                 .toList();
     }
 
-    /** All settings of a topic, by name. Values from a file are those of the broker that answers. */
+    /** Returns all settings of a topic, ordered by name. Values from a file are those of the responding broker. */
     public List<Setting> topicSettings(String topic) {
         return settings(DescribeSettingsRequest.newBuilder().setTopic(topic));
     }
 
-    /** All settings of a running broker, by name. */
+    /** Returns all settings of a running broker, ordered by name. */
     public List<Setting> brokerSettings(int brokerId) {
         return settings(DescribeSettingsRequest.newBuilder().setBrokerId(brokerId));
     }
@@ -250,7 +252,7 @@ public final class Operations {
         alter(AlterBrokerSettingsRequest.newBuilder().putAllSet(set).addAllRemove(remove));
     }
 
-    /** The same for one broker. */
+    /** Changes settings of one broker while it runs. Throws with INVALID_CONFIG for one that needs a restart. */
     public void alterBroker(int brokerId, Map<String, String> set, Collection<String> remove) {
         alter(AlterBrokerSettingsRequest.newBuilder()
                 .setBrokerId(brokerId)
@@ -263,22 +265,25 @@ public final class Operations {
     }
 
     /**
-     * Ends an upgrade: raises the metadata version, and returns it. No broker can go back afterwards. Throws with
-     * UNSUPPORTED_VERSION while a voter is away or a broker runs an earlier build.
+     * Finalizes an upgrade by raising the metadata version, and returns it. No broker can be downgraded afterwards.
+     * Throws with UNSUPPORTED_VERSION while a voter is down or a broker runs an earlier build.
      */
     public int upgradeMetadata() {
         return calls.ask(OperationsServiceGrpc.getUpgradeMetadataMethod(), UpgradeMetadataRequest.getDefaultInstance())
                 .getMetadataVersion();
     }
 
-    /** The content of a file for {@code lograft metadata restore}. Needs one running broker, and no controller. */
+    /** Returns a metadata backup for {@code lograft metadata restore}. Needs one running broker, and no controller. */
     public byte[] saveMetadata() {
         return calls.ask(OperationsServiceGrpc.getSaveMetadataMethod(), SaveMetadataRequest.getDefaultInstance())
                 .getBackup()
                 .toByteArray();
     }
 
-    /** The rules that existing topics break, ordered by topic. It leaves out topics whose settings you may not describe. */
+    /**
+     * Returns the topic policy rules that existing topics violate, ordered by topic. Omits topics whose settings you
+     * may not describe.
+     */
     public List<PolicyViolation> policyViolations() {
         return calls
                 .ask(

@@ -29,10 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes records: gathers them into batches per partition, sends those to the partitions' leaders, and sends them again
- * through failures until they are acknowledged or {@link ProducerOptions#deliveryTimeout} is over. By default a record
- * that was acknowledged is committed, records of one partition keep the order in which they were sent, and retries
- * leave no duplicates.
+ * Sends records to the leaders of their partitions in batches, and retries until they are acknowledged or
+ * {@link ProducerOptions#deliveryTimeout} expires. By default, an acknowledged record is committed, the records of a
+ * partition keep their order, and retries create no duplicates.
  *
  * <pre>{@code
  * Producer producer = cluster.producer();
@@ -40,19 +39,19 @@ import org.slf4j.LoggerFactory;
  * producer.flush();
  * }</pre>
  *
- * <p>May be used by many threads at once. {@link #send} may wait: for memory, where {@link ProducerOptions#bufferBytes}
- * are waiting to be acknowledged, and for metadata of a topic it has not met before. Callbacks, and stages that depend
- * on a future of {@code send}, run on the client's network thread and must not block. {@link #close} sends the waiting
- * records; closing the {@link Lograft} that made the producer does so, too.
+ * <p>Thread-safe. {@link #send} may block while {@link ProducerOptions#bufferBytes} are unacknowledged, or for the
+ * metadata of a new topic. Callbacks, and stages that depend on a future of {@code send}, run on the client's network
+ * thread and must not block. {@link #close} sends the pending records, as does closing the {@link Lograft} that created
+ * the producer.
  */
 public final class Producer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Producer.class);
 
-    /** The last record sent is decided when its delivery timeout is over; closing must not be there before. */
+    /** Added to the delivery timeout when closing, so that the last record times out before the close does. */
     private static final Duration CLOSE_GRACE = Duration.ofSeconds(2);
 
     private static final long TOPIC_WAIT_MS_MAX = 10_000;
-    /** A first record that waits longer for a broker says so. */
+    /** A warning is logged if a topic's first record waits longer than this for a broker. */
     private static final long QUIET_WAIT_MS = 3_000;
 
     private static final long SUSPECT_AFTER_MS = 2_000;
@@ -61,7 +60,10 @@ public final class Producer implements AutoCloseable {
     private final Session session;
     private final ProducerOptions options;
     private final long namedId;
-    /** Where a producer with a name writes nothing more; null without a name. Owned by the thread that sends. */
+    /**
+     * The topics and partitions in which a named producer has stopped; null for other producers. Owned by the thread
+     * that sends.
+     */
     private final NamedStops stops;
 
     private final ProducerRuntime runtime;
@@ -73,12 +75,12 @@ public final class Producer implements AutoCloseable {
         this(session, options, "");
     }
 
-    /** With a name, unless it is empty; its records bring their sequences along. */
+    /** Creates a named producer, whose records carry their own sequences, unless the name is empty. */
     Producer(Session session, ProducerOptions options, String name) {
         this(session, options, name, "");
     }
 
-    /** With a transactional id, unless it is empty. */
+    /** Creates a producer, which is transactional unless {@code transactionalId} is empty. */
     Producer(Session session, ProducerOptions options, String name, String transactionalId) {
         options.compression().whyUnusable().ifPresent(why -> {
             throw new LograftException(ErrorCode.UNSUPPORTED_COMPRESSION, why);
@@ -122,7 +124,7 @@ public final class Producer implements AutoCloseable {
                 transactionalId);
     }
 
-    /** Sends a record; the future has its outcome, a failure as {@link LograftException}. */
+    /** Sends a record. The future completes when it is acknowledged, or fails with {@link LograftException}. */
     public CompletableFuture<RecordMetadata> send(ProducerRecord record) {
         SendOutcome.Future outcome = new SendOutcome.Future();
         append(record, outcome);
@@ -135,8 +137,8 @@ public final class Producer implements AutoCloseable {
     }
 
     /**
-     * Sends everything that is waiting and returns once all of it is acknowledged or failed, which the records' futures
-     * tell. Throws IllegalStateException on the thread that runs callbacks.
+     * Sends all pending records, and waits until each is acknowledged or has failed. Check their futures for errors.
+     * Throws IllegalStateException on the thread that runs callbacks.
      */
     public void flush() {
         checkMayBlock();
@@ -149,10 +151,10 @@ public final class Producer implements AutoCloseable {
         close(options.deliveryTimeout().plus(CLOSE_GRACE));
     }
 
-    /** The same; a record that is not acknowledged within the time fails. */
+    /** Sends the pending records and closes the producer. Records that are not acknowledged within the timeout fail. */
     public void close(Duration timeout) {
         checkMayBlock();
-        // Also where another thread is closing it: this one may end the connection next.
+        // Wait even if another thread is closing the producer, because this thread may close the connection next.
         isClosed = true;
         long startMs = ClientLoop.nowMs();
         runtime.flush()
@@ -161,7 +163,7 @@ public final class Producer implements AutoCloseable {
         runtime.close(timeout.toMillis() - (ClientLoop.nowMs() - startMs)).join();
     }
 
-    /** How many records were sent so far, and their outcomes. */
+    /** Returns the numbers of records sent, acknowledged and failed so far. */
     public Stats stats() {
         // The outcomes are read first, so that they never exceed the count of sent records.
         long acknowledged = counts.acknowledged();
@@ -170,9 +172,9 @@ public final class Producer implements AutoCloseable {
     }
 
     /**
-     * Why records are not acknowledged yet: per partition that has waiting ones, a broker's last refusal. They are sent
-     * again until {@link ProducerOptions#deliveryTimeout}. Empty while all goes well. Throws IllegalStateException on
-     * the thread that runs callbacks.
+     * Returns the last error of each partition whose records are being retried, or an empty map if there is none.
+     * Retries continue until {@link ProducerOptions#deliveryTimeout}. Throws IllegalStateException on the thread that
+     * runs callbacks.
      */
     public Map<TopicPartition, LograftException> holdUps() {
         checkMayBlock();
@@ -185,20 +187,20 @@ public final class Producer implements AutoCloseable {
     }
 
     /**
-     * Records since the producer was made. Records that are neither acknowledged nor failed are waiting.
+     * Record counts since the producer was created. Records that are neither acknowledged nor failed are waiting.
      *
      * @param sent handed to {@link #send}
      * @param acknowledged written, as {@link ProducerOptions#acks} asks
      * @param failed given up
      */
     public record Stats(long sent, long acknowledged, long failed) {
-        /** Records whose outcome is not known yet. */
+        /** Returns the number of records whose outcome is not known yet. */
         public long waiting() {
             return Math.max(0, sent - acknowledged - failed);
         }
     }
 
-    /** True once closing is over; until then the connection has to stay. */
+    /** Returns true once closing has finished. Until then the connection must stay open. */
     boolean hasEnded() {
         return runtime.hasEnded();
     }
@@ -288,8 +290,8 @@ public final class Producer implements AutoCloseable {
     }
 
     /**
-     * A record of a producer with a name did not get through the application's own code, such as an interceptor: it may
-     * be wanted after all, so nothing of its topic is written behind it.
+     * Stops a named producer in a topic after application code, such as an interceptor, threw for a record. The
+     * application may resend that record, so no later one may be written.
      */
     void stop(String topic, long sequence) {
         stops.stop(
@@ -299,7 +301,7 @@ public final class Producer implements AutoCloseable {
                         ErrorCode.UNAVAILABLE, "sending the record of sequence " + sequence + " threw an exception"));
     }
 
-    /** The topic's partitions; null once the outcome was told why there are none for it. */
+    /** Returns the topic's partition writers, or fails the outcome and returns null. */
     private TopicLanes lanes(String topic, SendOutcome outcome) {
         Failure stopped = stops == null ? null : stops.of(topic);
         if (stopped != null) {
@@ -332,7 +334,7 @@ public final class Producer implements AutoCloseable {
         }
     }
 
-    /** Waits until the topic is known; answers the failure if it still is not. */
+    /** Waits for the topic's metadata, and returns the failure to report if the topic is still unknown. */
     private Failure awaitTopic(String topic) {
         long silentMs = session.isInLoop()
                 ? 0

@@ -6,7 +6,8 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * How a producer works. The defaults are the safe ones: idempotent, acknowledged by all in-sync replicas.
+ * The configuration of a {@link Producer}. The defaults are the safe ones: idempotent, and acknowledged by all in-sync
+ * replicas.
  *
  * <pre>{@code
  * ProducerOptions options = ProducerOptions.builder()
@@ -17,27 +18,32 @@ import java.util.Objects;
  *
  * <p>Immutable.
  *
- * @param acks when a record counts as acknowledged; ALL
- * @param isIdempotent retries leave no duplicates; true. Without it one batch per partition is in flight. With acks
- *     NONE nothing is retried, so it has no effect
- * @param compression codec of the batches; NONE. Topics may have another one on disk ({@code compression.type})
- * @param compressionLevel how hard the codec tries, as Kafka's {@code compression.gzip.level} and so on: gzip 1 to 9 or
- *     -1, lz4 1 to 17, zstd -131072 to 22; {@link Compression#levelDefault}, which is -1, 9 and 3
- * @param batchBytes size that a batch does not pass before compression, unless by its first record; 128 KiB
- * @param linger how long a batch that is not full waits while others of its partition are in flight; 5 ms. With none in
- *     flight it waits for {@code lingerMin} alone
- * @param inFlightMax unacknowledged batches per partition, 1 to 5; 5
- * @param bufferBytes memory for records that wait to be acknowledged; 32 MiB
- * @param recordBytesMax greatest size of a record's key, value and headers; 8 MiB. Brokers have a limit of their own
- * @param blockTimeout how long {@code send} may wait for memory, or with the first record of a topic for a broker that
- *     answers; 120 s. A topic that brokers do not have is waited for 10 s of it. Zero: never wait, fail
- * @param deliveryTimeout after this time without acknowledgement, or without any broker, a record fails; 120 s
- * @param partitioner chooses the partitions of records that name none; by the key's hash, or one per batch
- * @param interceptor sees every record before it is sent; changes nothing
- * @param lingerMin how long a batch that is not full waits for more records, as with Kafka's {@code linger.ms}, in
- *     whole milliseconds; zero. Fewer batches save brokers CPU time and fsyncs, and compress better. When the wait of
- *     one batch ends, those of all other partitions leave with it, unless a longer {@code linger} holds them. {@code flush},
- *     {@code close} and a full buffer end the wait too. It counts towards {@code deliveryTimeout}, and must be shorter
+ * @param acks when a record counts as acknowledged. Default: ALL
+ * @param isIdempotent whether retries are deduplicated. If not, only one batch per partition is in flight. It has no
+ *     effect with acks NONE, which never retries. Default: true
+ * @param compression the codec of the batches. A topic's {@code compression.type} may choose another on disk. Default:
+ *     NONE
+ * @param compressionLevel like Kafka's {@code compression.gzip.level} and so on: gzip 1 to 9 or -1, lz4 1 to 17, zstd
+ *     -131072 to 22. Default: {@link Compression#levelDefault}, which is -1, 9 and 3
+ * @param batchBytes the maximum uncompressed size of a batch, unless its first record is larger. Default: 128 KiB
+ * @param linger how long a batch that is not full waits while others of its partition are in flight. With none in
+ *     flight, only {@code lingerMin} applies. Default: 5 ms
+ * @param inFlightMax the maximum number of unacknowledged batches per partition, 1 to 5. Default: 5
+ * @param bufferBytes the memory for unacknowledged records. Default: 32 MiB
+ * @param recordBytesMax the maximum size of a record's key, value and headers. Brokers have their own limit. Default: 8
+ *     MiB
+ * @param blockTimeout how long {@code send} may block for memory, or for a broker to respond at a topic's first record.
+ *     It waits at most 10 s for a topic that does not exist. With zero it fails instead of blocking. Default: 120 s
+ * @param deliveryTimeout a record fails after this time without an acknowledgement, or without any broker. Default: 120
+ *     s
+ * @param partitioner chooses the partition of a record that has none. Default: by the key's hash, or one partition per
+ *     batch
+ * @param interceptor sees every record before it is sent. Default: changes nothing
+ * @param lingerMin how long a batch that is not full waits for more records, like Kafka's {@code linger.ms}, in whole
+ *     milliseconds. Fewer batches save brokers CPU time and fsyncs, and compress better. When one batch's wait ends,
+ *     the batches of all other partitions are sent with it, unless a longer {@code linger} holds them. {@code flush},
+ *     {@code close} and a full buffer end the wait too. It counts towards {@code deliveryTimeout}, and must be shorter.
+ *     Default: zero
  */
 public record ProducerOptions(
         Acks acks,
@@ -57,7 +63,7 @@ public record ProducerOptions(
     private static final int BATCH_BYTES_MIN = 1 << 10;
     private static final int BATCH_BYTES_MAX = 8 << 20;
 
-    /** Throws IllegalArgumentException for values that make no sense. */
+    /** Throws IllegalArgumentException for invalid values. */
     public ProducerOptions {
         Objects.requireNonNull(acks, "acks");
         Objects.requireNonNull(compression, "compression");
@@ -78,7 +84,7 @@ public record ProducerOptions(
                 lingerMin);
     }
 
-    /** With a {@code lingerMin} of zero. */
+    /** Creates options with a {@code lingerMin} of zero. */
     public ProducerOptions(
             Acks acks,
             boolean isIdempotent,
@@ -111,8 +117,8 @@ public record ProducerOptions(
     }
 
     /**
-     * Chooses the partition of a record that names none. Called by the threads that send, perhaps by several at once;
-     * must not block. Its exception comes out of {@code send}, and the record is not sent.
+     * Chooses the partition of a record that has none. The sending threads call it, possibly concurrently, and it must
+     * not block. If it throws, {@code send} rethrows the exception and does not send the record.
      *
      * <pre>{@code
      * Partitioner byRegion = (record, count) -> region(record.key()) % count;
@@ -120,17 +126,23 @@ public record ProducerOptions(
      */
     @FunctionalInterface
     public interface Partitioner {
-        /** By the key's murmur2 hash, as Kafka's Java client has it; without a key, each in turn for up to a batch's bytes. */
+        /**
+         * Partitions by the key's murmur2 hash, like Kafka's Java client. Records without a key stick to one partition
+         * for up to a batch's size, then move to the next.
+         */
         Partitioner STANDARD = (record, partitionCount) -> ProducerRecord.ANY_PARTITION;
 
-        /** From 0 to the count minus 1, or {@link ProducerRecord#ANY_PARTITION} for the standard choice. */
+        /**
+         * Returns a partition from 0 to {@code partitionCount - 1}, or {@link ProducerRecord#ANY_PARTITION} for the
+         * standard choice.
+         */
         int partition(ProducerRecord record, int partitionCount);
     }
 
     /**
-     * Sees every record before it is sent and may send another in its place, with headers for tracing, say. Called by
-     * the threads that send, perhaps by several at once; must not block. Its exception comes out of {@code send}, and
-     * the record is not sent.
+     * Sees every record before it is sent, and may replace it, for example to add tracing headers. The sending threads
+     * call it, possibly concurrently, and it must not block. If it throws, {@code send} rethrows the exception and does
+     * not send the record.
      *
      * <pre>{@code
      * Interceptor tracing = record -> record.withHeader("traceparent", currentSpan());
@@ -141,16 +153,16 @@ public record ProducerOptions(
         /** Changes nothing. */
         Interceptor NONE = record -> record;
 
-        /** The record to send. */
+        /** Returns the record to send. */
         ProducerRecord onSend(ProducerRecord record);
     }
 
-    /** The safe defaults. */
+    /** Returns the safe defaults. */
     public static ProducerOptions defaults() {
         return builder().build();
     }
 
-    /** Starts from the defaults. */
+    /** Returns a builder that starts from the defaults. */
     public static Builder builder() {
         return new Builder();
     }
@@ -162,7 +174,7 @@ public record ProducerOptions(
     }
 
     /**
-     * Gathers options, each as its component of {@link ProducerOptions} says. Not thread-safe.
+     * Builds {@link ProducerOptions}, which documents each option. Not thread-safe.
      *
      * <pre>{@code
      * ProducerOptions options = ProducerOptions.builder().acks(Acks.LEADER).build();

@@ -19,10 +19,13 @@ import java.util.Objects;
  * <p>Immutable; the arrays are not copied until the record is sent, and must not change until then.
  */
 public final class ProducerRecord {
-    /** The client chooses: by the key's murmur2 hash, as Kafka's Java client has it; without a key, each in turn. */
+    /**
+     * Lets the client choose the partition: by the key's murmur2 hash, like Kafka's Java client, or in rotation without
+     * a key.
+     */
     public static final int ANY_PARTITION = -1;
 
-    /** The time of sending. */
+    /** A special timestamp that stands for the time of sending. */
     public static final long NOW = -1;
 
     private static final String DELIVER_AT = "lograft-deliver-at";
@@ -80,27 +83,27 @@ public final class ProducerRecord {
         return timestampMs;
     }
 
-    /** A record without a key. */
+    /** Creates a record without a key. */
     public static ProducerRecord of(String topic, byte[] value) {
         return of(topic, null, value);
     }
 
-    /** A record with a key, which may be null. */
+    /** Creates a record with a key, which may be null. */
     public static ProducerRecord of(String topic, byte[] key, byte[] value) {
         return new ProducerRecord(topic, ANY_PARTITION, key, value, List.of(), NOW, 0);
     }
 
-    /** A record of UTF-8 text without a key. */
+    /** Creates a record with a UTF-8 value and no key. */
     public static ProducerRecord of(String topic, String value) {
         return of(topic, null, utf8(value));
     }
 
-    /** A record of UTF-8 text with a key; both may be null. */
+    /** Creates a record with a UTF-8 key and value. Both may be null. */
     public static ProducerRecord of(String topic, String key, String value) {
         return of(topic, utf8(key), utf8(value));
     }
 
-    /** The same for this partition; throws IllegalArgumentException for a negative number. */
+    /** Returns a copy for this partition. Throws IllegalArgumentException if the number is negative. */
     public ProducerRecord withPartition(int number) {
         if (number < 0) {
             throw new IllegalArgumentException("partition " + number + " is negative");
@@ -108,7 +111,10 @@ public final class ProducerRecord {
         return new ProducerRecord(topic, number, key, value, headers, timestampMs, deliverAtMs);
     }
 
-    /** The same with this time, in milliseconds since the epoch; throws IllegalArgumentException for a negative one. */
+    /**
+     * Returns a copy with this timestamp, in milliseconds since the epoch. Throws IllegalArgumentException if it is
+     * negative.
+     */
     public ProducerRecord withTimestamp(long timeMs) {
         if (timeMs < 0) {
             throw new IllegalArgumentException("timestamp " + timeMs + " is negative");
@@ -116,7 +122,7 @@ public final class ProducerRecord {
         return new ProducerRecord(topic, partition, key, value, headers, timeMs, deliverAtMs);
     }
 
-    /** The same with one more header; its value may be null. */
+    /** Returns a copy with this header added. Its value may be null. */
     public ProducerRecord withHeader(String name, byte[] headerValue) {
         List<RecordHeader> more = new ArrayList<>(headers);
         more.add(new RecordHeader(name, headerValue));
@@ -124,8 +130,8 @@ public final class ProducerRecord {
     }
 
     /**
-     * The same, which queues deliver no earlier than this. Consumers get it at once, with a header. Sending fails with
-     * INVALID_REQUEST if the topic's retention would delete the record before.
+     * Returns a copy that queues deliver no earlier than this time. Ordinary consumers get it at once, with a header.
+     * Sending fails with INVALID_REQUEST if the topic's retention would delete the record before it is due.
      */
     public ProducerRecord deliverAt(Instant time) {
         List<RecordHeader> more = new ArrayList<>(headers);
@@ -135,12 +141,12 @@ public final class ProducerRecord {
         return new ProducerRecord(topic, partition, key, value, List.copyOf(more), timestampMs, timeMs);
     }
 
-    /** Like {@link #deliverAt}, counted from this call. */
+    /** Returns a copy that queues deliver after this delay, counted from this call. See {@link #deliverAt}. */
     public ProducerRecord deliverAfter(Duration delay) {
         return deliverAt(Instant.now().plus(delay));
     }
 
-    /** 0 without a delay. */
+    /** Returns the earliest delivery time, or 0 without a delay. */
     long deliverAtMs() {
         return deliverAtMs;
     }

@@ -26,7 +26,7 @@ public record QuorumDescription(
         List<Clock> wrongClocks) {
     private static final long SILENT_MS_MAX = 2_000;
 
-    /** For callers written before the last component was added. */
+    /** Creates a description without {@code wrongClocks}, for backward compatibility. */
     public QuorumDescription(
             int leaderId, long term, long commitIndex, long appliedIndex, long snapshotIndex, List<Voter> voters) {
         this(leaderId, term, commitIndex, appliedIndex, snapshotIndex, voters, List.of());
@@ -65,10 +65,11 @@ public record QuorumDescription(
      *
      * @param address {@code host:port} of its Raft server
      * @param matchIndex last log index known to be on it, -1 where not known
-     * @param lag entries that it lacks of the leader's commit index
+     * @param lag how many entries it is behind the leader's commit index
      * @param silentMs milliseconds since the leader heard from it, 0 for the leader, -1 where not known
-     * @param isStalled true where its copy of the log stands still though it answers; it should be replaced
-     * @param directoryId begin of its metadata directory's id, which with the broker id is its identity
+     * @param isStalled it responds, but its log does not advance; it should be replaced
+     * @param directoryId a prefix of its metadata directory's id, which identifies the voter together with the broker
+     *     id
      * @param hasNewDirectory it is silent because its broker now runs with another metadata directory; it should be
      *     replaced
      */
@@ -81,7 +82,7 @@ public record QuorumDescription(
             boolean isStalled,
             String directoryId,
             boolean hasNewDirectory) {
-        /** For a voter that has its directory. */
+        /** Creates the description of a voter whose metadata directory is unchanged. */
         public Voter(
                 int brokerId,
                 String address,
@@ -93,7 +94,9 @@ public record QuorumDescription(
             this(brokerId, address, matchIndex, lag, silentMs, isStalled, directoryId, false);
         }
 
-        /** True where the leader has not heard from it for several heartbeats: it is down or cut off. */
+        /**
+         * Returns true if the leader has not heard from the voter for several heartbeats, so it is down or unreachable.
+         */
         public boolean isSilent() {
             return silentMs > SILENT_MS_MAX;
         }

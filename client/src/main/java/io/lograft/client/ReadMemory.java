@@ -1,15 +1,17 @@
 package io.lograft.client;
 
 /**
- * Bounds the batches that a consumer holds, fetched or decompressed; for a process that runs consumers for others, as a
- * broker does for its simple API. If memory is refused, the consumer drops what it has fetched of that partition and
- * fetches it again in its next poll. Memory of the records that a poll returns is released by the next poll; what is
- * held when the consumer is closed is left to the owner of this object.
+ * A memory budget for a consumer's fetched and decompressed batches. It is meant for a process that runs consumers on
+ * behalf of clients, as a broker does for its simple API.
  *
- * <p>Called by several threads; must not block.
+ * <p>If memory is refused, the consumer drops what it has fetched of that partition, and fetches it again in its next
+ * poll. Each poll releases the memory of the previous poll's records. The owner of this object must release what is
+ * still held when the consumer closes.
+ *
+ * <p>Implementations must be thread-safe, and must not block.
  */
 public interface ReadMemory {
-    /** Refuses nothing. */
+    /** Grants every request. */
     ReadMemory UNBOUNDED = new ReadMemory() {
         @Override
         public boolean tryTake(long bytes) {
@@ -29,10 +31,10 @@ public interface ReadMemory {
 
     void release(long bytes);
 
-    /** The most that is ever granted. A poll fails with RECORD_TOO_LARGE at a batch that needs more. */
+    /** Returns the most memory that is ever granted. A poll fails with RECORD_TOO_LARGE at a batch that needs more. */
     long bytesMax();
 
-    /** How much the consumer may fetch ahead now, given its {@link ConsumerOptions#prefetchBytes}. */
+    /** Returns how many bytes the consumer may prefetch now, given its {@link ConsumerOptions#prefetchBytes}. */
     default long prefetchBytes(long configured) {
         return configured;
     }

@@ -4,9 +4,11 @@ import io.lograft.model.TopicPartition;
 import java.util.Set;
 
 /**
- * Is told which partitions come to a consumer of a group, and which go. Called by the thread that polls, inside {@link
- * Consumer#poll} (and {@link Consumer#unsubscribe} and {@link Consumer#close} for those that go); it may use the
- * consumer. Its exception comes out of that call, after the partitions have come or gone all the same.
+ * Is notified when a group assigns or revokes a consumer's partitions, like Kafka's {@code ConsumerRebalanceListener}.
+ *
+ * <p>It runs on the polling thread inside {@link Consumer#poll}, and for revocations also inside
+ * {@link Consumer#unsubscribe} and {@link Consumer#close}. It may use the consumer. If it throws, the assignment still
+ * changes, and that call rethrows the exception.
  *
  * <pre>{@code
  * consumer.subscribe(List.of("orders"), new RebalanceListener() {
@@ -20,18 +22,18 @@ import java.util.Set;
  */
 public interface RebalanceListener {
 
-    /** These partitions are read from now on, too; a seek here goes before the committed offset. */
+    /** Called with the newly assigned partitions. A seek here overrides the committed offset. */
     default void onAssigned(Set<TopicPartition> partitions) {}
 
     /**
-     * These partitions are given up when this returns; no other member reads them before. Their offsets can still be
-     * committed.
+     * Called before these partitions are revoked. Their offsets can still be committed, and no other member reads them
+     * until this returns.
      */
     default void onRevoked(Set<TopicPartition> partitions) {}
 
     /**
-     * These partitions were taken away, because this consumer was silent for too long: others may read them already,
-     * and nothing can be committed any more.
+     * Called when these partitions were lost because this consumer timed out. Other members may already read them, and
+     * their offsets can no longer be committed.
      */
     default void onLost(Set<TopicPartition> partitions) {
         onRevoked(partitions);

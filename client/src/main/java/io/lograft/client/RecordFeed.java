@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decodes fetched chunks into records, unless their partition has had a seek or has been unassigned since. Owned by:
- * the consumer's thread, but for {@link #wakeUp} and {@link #signalStep}.
+ * Implements {@code Consumer.poll}: waits for fetched chunks, and decodes them into records. It discards chunks fetched
+ * before a seek or an unassignment. Owned by: the consumer's thread, except for {@link #wakeUp} and
+ * {@link #signalStep}.
  */
 final class RecordFeed {
     private static final Logger LOG = LoggerFactory.getLogger(Consumer.class);
@@ -33,7 +34,7 @@ final class RecordFeed {
     /** Null without a group. */
     private final GroupParticipant group;
 
-    /** A wake-up waits among the chunks; another one would say no more. */
+    /** True while a wake-up is in the chunk queue, so that no second one is added. */
     private final AtomicBoolean isWakeUpQueued = new AtomicBoolean();
 
     private final HeldBatches held;
@@ -63,7 +64,7 @@ final class RecordFeed {
         }
     }
 
-    /** Makes a poll that waits see to its duties. */
+    /** Makes a waiting poll run its maintenance. */
     void signalStep() {
         runtime.chunks().add(signal(STEP));
     }
@@ -72,7 +73,10 @@ final class RecordFeed {
         return new FetchedChunk(null, number, null, -1, -1, null);
     }
 
-    /** The next records; waits for the first until the deadline, or a wake-up. {@code duties} are done in between. */
+    /**
+     * Returns the next records, waiting for the first until the deadline or a wake-up. Runs {@code duties} first, and
+     * while it waits.
+     */
     List<ConsumerRecord> poll(long deadlineNs, int recordsMax, Runnable duties) throws InterruptedException {
         try {
             duties.run();
@@ -153,13 +157,15 @@ final class RecordFeed {
         }
     }
 
-    /** Reads on in the current chunk; false where a failure has to wait until the records so far are handed out. */
+    /**
+     * Continues decoding the current chunk. Returns false if a failure must wait until the records so far are returned.
+     */
     private boolean readCurrent(List<ConsumerRecord> records, int max) {
         FetchedChunk chunk = current.chunk();
         ConsumerPartition partition = assigned.get(chunk.partition());
         Failure failure = chunk.failure();
         boolean isStale = partition == null || partition.generation() != chunk.generation();
-        // A group takes partitions of a deleted topic back by itself: the application need not hear of it.
+        // The group revokes the partitions of a deleted topic, so the application needs no error.
         boolean isTakenBack =
                 failure != null && failure.code() == ErrorCode.UNKNOWN_TOPIC && group != null && group.isSubscribed();
         if (isStale || isTakenBack) {

@@ -6,8 +6,9 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 
 /**
- * Polls one record at a time, so that commits, seeks and pauses in the loop find no record that is polled but unseen.
- * Ends when the consumer is closed or its thread interrupted. For one thread.
+ * The iterator of {@code Consumer.records()}. It polls one record at a time, so that commits, seeks and pauses in the
+ * loop never cover a record that the application has not seen. Ends when the consumer is closed or its thread is
+ * interrupted. Not thread-safe.
  */
 final class RecordIterator implements Iterator<ConsumerRecord> {
     private static final Duration POLL = Duration.ofSeconds(1);

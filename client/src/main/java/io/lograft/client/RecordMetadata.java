@@ -41,22 +41,22 @@ public final class RecordMetadata {
         return ack.logAppendTimeMs() >= 0 ? ack.logAppendTimeMs() : timestampMs;
     }
 
-    /** True where the cluster had the record before, by its producer's sequence. */
+    /** Returns true if the cluster already had the record, as detected by its producer's sequence. */
     public boolean isDuplicate() {
         return ack.isDuplicate();
     }
 
-    /** Epoch of the leader that answered, -1 where it is not known. */
+    /** Returns the epoch of the acknowledging leader, or -1 if it is unknown. */
     public int leaderEpoch() {
         return ack.leaderEpoch();
     }
 
-    /** How many replicas held the record when the leader answered. */
+    /** Returns how many replicas had the record when it was acknowledged. */
     public int replicasHolding() {
         return ack.replicasHolding();
     }
 
-    /** How many of them had it on their disk. */
+    /** Returns how many replicas had flushed the record to disk when it was acknowledged. */
     public int replicasFlushed() {
         return ack.replicasFlushed();
     }

@@ -11,9 +11,9 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Hands a consumer's records to one subscriber, on a thread of its own, no more than it asks for: no more are polled,
- * so that every committed record was handed over. The group is served all the while. Any thread may subscribe, request
- * and cancel.
+ * The {@code Flow.Publisher} of a consumer's records. It serves one subscriber on a dedicated thread. It polls only as
+ * many records as were requested, so every committed record has been delivered. It handles rebalances even without
+ * demand. Any thread may subscribe, request and cancel.
  */
 final class RecordPublisher implements Flow.Publisher<ConsumerRecord> {
     private static final Duration POLL = Duration.ofMillis(200);
@@ -100,7 +100,10 @@ final class RecordPublisher implements Flow.Publisher<ConsumerRecord> {
             }
         }
 
-        /** Where the subscriber throws, the consumer goes back to that record, as closing commits its positions. */
+        /**
+         * Delivers the records. If the subscriber throws, seeks back to that record, because closing commits the
+         * positions.
+         */
         private void handOver(List<ConsumerRecord> records) {
             int taken = 0;
             try {

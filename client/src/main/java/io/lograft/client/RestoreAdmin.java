@@ -27,7 +27,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * An operator's calls that bring deleted topics and lost clusters back from remote storage.
+ * Admin API that restores deleted topics and lost clusters from remote storage.
  *
  * <pre>{@code
  * RestoreAdmin restores = cluster.admin().restores();
@@ -35,7 +35,7 @@ import java.util.function.Function;
  * restores.restoreCluster("s3://backups/shop", RestoreAdmin.SourceObjects.KEEP);
  * }</pre>
  *
- * <p>May be used by many threads at once. All methods wait for the answer, and throw {@link LograftException}.
+ * <p>Thread-safe. All methods block, and throw {@link LograftException}.
  */
 public final class RestoreAdmin {
     /** The broker lists all keys of the source, which may be millions. */
@@ -45,7 +45,7 @@ public final class RestoreAdmin {
 
     private final AdminCalls calls;
 
-    /** What a restored cluster does with the objects of the cluster that it comes from. */
+    /** How a restored cluster treats the source cluster's objects in remote storage. */
     public enum SourceObjects {
         /** It reads them, and never deletes one. */
         KEEP,
@@ -54,7 +54,7 @@ public final class RestoreAdmin {
     }
 
     /**
-     * What comes back of a topic.
+     * A summary of the data that a restore recovers for one topic.
      *
      * @param emptyPartitionCount partitions without records in remote storage
      * @param oldestEnd the earliest of the other partitions' last uploads; empty if no partition has records
@@ -71,7 +71,7 @@ public final class RestoreAdmin {
             Optional<Instant> newestEnd) {}
 
     /**
-     * What comes back of a cluster.
+     * A summary of what a cluster's backup contains.
      *
      * @param offsetsSaved empty if the backup has no offsets
      * @param userCount of users with a password
@@ -103,7 +103,7 @@ public final class RestoreAdmin {
      * The outcome or the plan of a cluster's restore.
      *
      * @param contents empty if an earlier call has completed the restore
-     * @param notes sentences about what does not come back as it was
+     * @param notes notes about anything that is not restored exactly
      */
     public record RestoredCluster(
             String sourceClusterId,
@@ -118,8 +118,8 @@ public final class RestoreAdmin {
     }
 
     /**
-     * A consumer group or a queue that may have passed records whose output a restore does not bring back. Unless you
-     * rewind it, it never writes that output again.
+     * A consumer group or queue that may have processed records whose output was not restored. Unless you rewind it, it
+     * never writes that output again.
      *
      * @param rewindTo offsets that agree with the restored output. If it is empty, none are known, and the group has to
      *     go back to its earliest records
@@ -152,10 +152,11 @@ public final class RestoreAdmin {
     }
 
     /**
-     * Takes a restore point now, and waits until remote storage has it. Needs metadata version 7, and the right to alter the
-     * cluster.
+     * Takes a restore point now, and waits until remote storage has it. Needs metadata version 7, and permission to
+     * alter the cluster.
      *
-     * @param timeout up to an hour. After it, this throws with REQUEST_TIMED_OUT, and says what the point still waits for
+     * @param timeout up to an hour. After it, this throws with REQUEST_TIMED_OUT, and says what the point still waits
+     *     for
      */
     public SavedPoint takeRestorePoint(Duration timeout) {
         // This fails soon if no broker answers.
@@ -186,15 +187,18 @@ public final class RestoreAdmin {
         return restoreTopicAs(name, Optional.empty(), name).topic();
     }
 
-    /** The same for one of several deleted topics of that name, which {@link StorageStatus} lists. A repeated call changes nothing. */
+    /**
+     * Restores one of several deleted topics with this name, by the id that {@link StorageStatus} lists. A repeated
+     * call changes nothing.
+     */
     public RestoredTopic restoreTopic(String name, TopicId id) {
         return restoreTopicAs(name, Optional.of(id), name).topic();
     }
 
     /**
-     * Restores a deleted topic under a name of your choice, which may be the one that it had. Its groups and queues keep
-     * their offsets under the new name. A new name needs metadata version 6, and the rights to read the old topic and to
-     * write to the new one.
+     * Restores a deleted topic under a name of your choice, which may be its old one. Its groups and queues keep their
+     * offsets under the new name. A new name needs metadata version 6, and permission to read the old topic and to
+     * write the new one.
      *
      * @param id needed if several deleted topics have the name
      */
@@ -214,8 +218,8 @@ public final class RestoreAdmin {
     }
 
     /**
-     * Gives a deleted topic up for good. Its logs leave the brokers at once, and its objects when the store answers. Throws
-     * as {@link #restoreTopic(String)} does.
+     * Permanently removes a deleted topic, so that it cannot be restored. The brokers delete its logs at once, and its
+     * objects when the store is reachable. Throws like {@link #restoreTopic(String)}.
      *
      * @param id needed if several deleted topics have the name
      */
@@ -229,7 +233,7 @@ public final class RestoreAdmin {
                 ErrorCode.UNKNOWN_TOPIC);
     }
 
-    /** Only by the id can a broker tell that an attempt whose answer was lost has done the work. */
+    /** Resolves the deleted topic's id, which a broker needs to recognize a retry after a lost response. */
     private ByteString idOf(String name, Optional<TopicId> id) {
         if (id.isPresent()) {
             return WireBytes.topicId(id.get());
@@ -248,7 +252,10 @@ public final class RestoreAdmin {
         }
     }
 
-    /** An older broker would ignore the new name, and any broker an empty one. */
+    /**
+     * Throws unless the brokers will apply the new name. An older broker would ignore it, and any broker would ignore
+     * an empty one.
+     */
     private void requireNewNames(String newName) {
         if (newName.isEmpty()) {
             throw new LograftException(ErrorCode.INVALID_TOPIC_NAME, "the new name of the topic is empty");
@@ -274,7 +281,7 @@ public final class RestoreAdmin {
         return List.copyOf(groups);
     }
 
-    /** Says what {@link #restoreCluster} would bring back, and changes nothing. */
+    /** Returns what {@link #restoreCluster} would restore, and changes nothing. */
     public RestoredCluster planClusterRestore(String url) {
         return restore(RestoreClusterRequest.newBuilder().setUrl(url));
     }

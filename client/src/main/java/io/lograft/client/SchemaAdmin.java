@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
- * The cluster's schema registry.
+ * Admin API for the cluster's schema registry.
  *
  * <pre>{@code
  * SchemaAdmin schemas = cluster.admin().schemas();
@@ -34,8 +34,8 @@ import java.util.function.ToLongFunction;
  * String same = schemas.byId(added.id()).definition().text();
  * }</pre>
  *
- * <p>A subject in a context is written {@code :.CONTEXT:NAME}. May be used by many threads at once. All methods wait for
- * the answer, and throw {@link LograftException}. A subject, version or id that does not exist gives UNKNOWN_SCHEMA.
+ * <p>A subject in a context is written {@code :.CONTEXT:NAME}. Thread-safe. All methods block, and throw
+ * {@link LograftException}. A subject, version or id that does not exist gives UNKNOWN_SCHEMA.
  */
 public final class SchemaAdmin {
     /** A broker waits this long for the leader of the registry's topic. */
@@ -46,9 +46,9 @@ public final class SchemaAdmin {
     private final AdminCalls calls;
 
     /**
-     * Whether a subject would take a schema.
+     * The result of a compatibility check.
      *
-     * @param reasons why it would not
+     * @param reasons why the schema is incompatible; empty if it is compatible
      * @param warnings changes that are compatible, but give old records another meaning
      */
     public record Compatibility(List<String> reasons, List<String> warnings) {
@@ -60,17 +60,20 @@ public final class SchemaAdmin {
     /**
      * The settings of a subject or a context, such as {@code compatibility} and {@code mode}.
      *
-     * @param effective its own, with those of its context and the defaults
+     * @param effective its own settings, merged with those of its context and the defaults
      */
     public record Config(Map<String, String> own, Map<String, String> effective) {}
 
-    /** Which versions a list has. */
+    /** Whether a listing includes soft-deleted versions. */
     public enum Listing {
         LIVE,
         WITH_DELETED
     }
 
-    /** A version is deleted softly first. It is then still served by its id, until it is deleted permanently. */
+    /**
+     * The kinds of deletion. A version must be soft-deleted first. It can then still be fetched by id, until it is
+     * deleted permanently.
+     */
     public enum Deletion {
         SOFT,
         /** Refused with UNSAFE_CHANGE while retained records may use the schema. Waits while the topics are searched. */
@@ -93,12 +96,12 @@ public final class SchemaAdmin {
                 ask(SchemaServiceGrpc.getRegisterSchemaMethod(), request).getVersion());
     }
 
-    /** The schema with this id in the default context. */
+    /** Returns the schema with this id in the default context. */
     public SchemaVersion byId(int id) {
         return byId(id, "");
     }
 
-    /** The schema that a record of this subject means by the id. The subject only tells in which context to look. */
+    /** Returns the schema with this id in the subject's context. The subject only selects the context. */
     public SchemaVersion byId(int id, String subject) {
         return find(FindSchemaRequest.newBuilder().setSubject(subject).setId(id));
     }
@@ -107,12 +110,15 @@ public final class SchemaAdmin {
         return find(FindSchemaRequest.newBuilder().setGuid(guid));
     }
 
-    /** The number may be that of a softly deleted version, or {@link SchemaVersion#LATEST}. */
+    /**
+     * Returns a version of a subject. The number may be that of a soft-deleted version, or
+     * {@link SchemaVersion#LATEST}.
+     */
     public SchemaVersion version(String subject, int version) {
         return find(FindSchemaRequest.newBuilder().setSubject(subject).setVersion(version));
     }
 
-    /** The version that has this schema, or one with the same meaning. */
+    /** Returns the subject's version that has this schema or an equivalent one. */
     public SchemaVersion lookUp(String subject, SchemaDefinition schema) {
         return find(FindSchemaRequest.newBuilder().setSubject(subject).setContent(WireSchemas.message(schema)));
     }
@@ -122,12 +128,15 @@ public final class SchemaAdmin {
                 ask(SchemaServiceGrpc.getFindSchemaMethod(), request.build()).getVersion());
     }
 
-    /** The newest version of each subject that you may see. Their definitions have only the type and the references. */
+    /**
+     * Returns the newest version of each subject that you may see. Their definitions have only the type and the
+     * references.
+     */
     public List<SchemaVersion> subjects(Listing listing) {
         return list("", listing);
     }
 
-    /** A subject's versions, ascending. Their definitions have only the type and the references. */
+    /** Returns a subject's versions in ascending order. Their definitions have only the type and the references. */
     public List<SchemaVersion> versions(String subject, Listing listing) {
         if (subject.isEmpty()) {
             throw new LograftException(ErrorCode.UNKNOWN_SCHEMA, "no subject has an empty name");
@@ -145,7 +154,7 @@ public final class SchemaAdmin {
                 .toList();
     }
 
-    /** Tells whether {@link #register} would find the schema compatible, and changes nothing. */
+    /** Checks whether {@link #register} would find the schema compatible, and changes nothing. */
     public Compatibility check(String subject, SchemaDefinition schema) {
         return check(subject, schema, 0);
     }
@@ -156,7 +165,7 @@ public final class SchemaAdmin {
     }
 
     /**
-     * Tells whether the schema reads every record that a topic still has. It waits while the broker reads the topic.
+     * Checks whether the schema can read every record that a topic retains. Blocks while the broker reads the topic.
      */
     public Compatibility checkAgainstTopic(String subject, SchemaDefinition schema, String topic) {
         if (topic.isEmpty()) {
@@ -174,7 +183,10 @@ public final class SchemaAdmin {
         return new Compatibility(answer.getReasonsList(), answer.getWarningsList());
     }
 
-    /** The empty subject stands for the default context, and {@code :.CONTEXT:} for another. */
+    /**
+     * Returns the settings of a subject. The empty subject stands for the default context, and {@code :.CONTEXT:} for
+     * another.
+     */
     public Config config(String subject) {
         DescribeSchemaConfigResponse answer = ask(
                 SchemaServiceGrpc.getDescribeSchemaConfigMethod(),
@@ -187,7 +199,9 @@ public final class SchemaAdmin {
         configure(AlterSchemaConfigRequest.newBuilder(), subject, settings);
     }
 
-    /** The same, but it enters the mode IMPORT even if there are versions already. */
+    /**
+     * Changes settings like {@link #configure(String, Map)}, but allows the mode IMPORT even if versions already exist.
+     */
     public void forceConfig(String subject, Map<String, String> settings) {
         configure(AlterSchemaConfigRequest.newBuilder().setForce(true), subject, settings);
     }
@@ -198,14 +212,17 @@ public final class SchemaAdmin {
     }
 
     /**
-     * Returns the numbers of the deleted versions, or none if the answer with them was lost. Throws with UNSAFE_CHANGE if
-     * another schema refers to one.
+     * Deletes all versions of a subject, and returns their numbers, or an empty list if that response was lost. Throws
+     * with UNSAFE_CHANGE if another schema refers to one.
      */
     public List<Integer> deleteSubject(String subject, Deletion deletion) {
         return delete(subject, 0, deletion);
     }
 
-    /** The same for one version, which may be {@link SchemaVersion#LATEST}. */
+    /**
+     * Deletes one version, which may be {@link SchemaVersion#LATEST}, and returns its number. Throws with UNSAFE_CHANGE
+     * if another schema refers to it.
+     */
     public int deleteVersion(String subject, int version, Deletion deletion) {
         if (version == 0) {
             throw new LograftException(ErrorCode.INVALID_REQUEST, "versions count from 1");

@@ -1,7 +1,7 @@
 package io.lograft.client;
 
 /**
- * Receives the outcome of a record, once.
+ * Receives the acknowledgement or the failure of a produced record, exactly once.
  *
  * <pre>{@code
  * producer.send(record, (written, failure) -> {

@@ -8,14 +8,17 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One record's outcome on its way to the application. The sender first sets the counters and the time of sending. */
+/**
+ * Delivers the result of {@code Producer.send} to the application, through a future or a callback. The sending thread
+ * first sets the counters and the timestamp.
+ */
 interface SendOutcome extends RecordOutcome {
 
     void countedBy(SendCounts counts);
 
     void sentAt(long timestampMs);
 
-    /** As a future, which is all that a record costs besides its bytes. */
+    /** Delivers the result as a future. This is the only allocation for a record besides its bytes. */
     final class Future extends CompletableFuture<RecordMetadata> implements SendOutcome {
         private SendCounts counts;
         private long timestampMs;
@@ -43,7 +46,7 @@ interface SendOutcome extends RecordOutcome {
         }
     }
 
-    /** As a call of the application's code. */
+    /** Delivers the result to the application's callback. */
     final class Callback implements SendOutcome {
         private static final Logger LOG = LoggerFactory.getLogger(Producer.class);
 

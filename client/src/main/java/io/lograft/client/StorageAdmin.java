@@ -10,15 +10,14 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Shows and tests the remote storage of tiered topics.
+ * Admin API that describes, checks and verifies the remote storage of tiered topics.
  *
  * <pre>{@code
  * StorageStatus.Topic orders = cluster.admin().storage().status("orders").topics().get(0);
  * orders.partitions().forEach(partition -> System.out.println("uploaded up to " + partition.remote().end()));
  * }</pre>
  *
- * <p>May be used by many threads at once; has no state and is not closed. All methods block, and throw {@link
- * LograftException}.
+ * <p>Thread-safe and stateless; it need not be closed. All methods block, and throw {@link LograftException}.
  */
 public final class StorageAdmin {
     private static final Duration CHECK_TIME = Duration.ofMinutes(2);
@@ -34,17 +33,23 @@ public final class StorageAdmin {
         this.calls = calls;
     }
 
-    /** The brokers, and all topics that use remote storage. Needs the right to describe the cluster. */
+    /**
+     * Returns the status of the brokers, and of all topics that use remote storage. Needs permission to describe the
+     * cluster.
+     */
     public StorageStatus status() {
         return status("");
     }
 
-    /** The same for one topic, and for deleted topics of its name. A topic without remote storage is not listed. */
+    /**
+     * Returns the status for one topic, and for deleted topics with its name. A topic without remote storage is not
+     * listed.
+     */
     public StorageStatus status(String topic) {
         return describe(DescribeStorageRequest.newBuilder().setTopic(topic));
     }
 
-    /** The same without topics, which is cheap. Lists no broker if the cluster has no remote storage. */
+    /** Returns the status of the brokers only, which is cheap. Lists no broker if the cluster has no remote storage. */
     public StorageStatus statusOfBrokers() {
         return describe(DescribeStorageRequest.newBuilder().setBrokersOnly(true));
     }
@@ -53,7 +58,7 @@ public final class StorageAdmin {
         return StorageReplies.status(calls.ask(RemoteStorageServiceGrpc.getDescribeStorageMethod(), request.build()));
     }
 
-    /** Has each live broker write, read, list and delete a small object. Needs the right to alter the cluster. */
+    /** Makes each live broker write, read, list and delete a small object. Needs permission to alter the cluster. */
     public StorageCheck check() {
         return AdminCalls.join(calls.callLongRunning(
                 AdminCalls.always(
@@ -63,8 +68,8 @@ public final class StorageAdmin {
     }
 
     /**
-     * Compares what is in the store with the metadata, and changes nothing. It takes as long as the downloads do, and
-     * clients and uploads can continue meanwhile. Needs the right to alter the cluster, because downloads may cost money.
+     * Compares the store's contents with the metadata, and changes nothing. It takes as long as the downloads, while
+     * clients and uploads continue. Needs permission to alter the cluster, because downloads may cost money.
      *
      * @param topic empty for all topics, including deleted ones that can be restored
      * @param progress gets the findings so far, about every five seconds
@@ -85,7 +90,7 @@ public final class StorageAdmin {
         }
     }
 
-    /** One failed request to the store must not end hours of work. */
+    /** Runs one verification step with retries, so that one failed request to the store does not end hours of work. */
     private VerifyStorageResponse step(VerifyStorageRequest request) {
         for (int attempt = 1; ; attempt++) {
             try {

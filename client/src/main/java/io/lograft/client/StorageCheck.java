@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Whether each broker can use remote storage, and all use the same store.
+ * The result of {@link StorageAdmin#check}: whether each broker can use remote storage, and all use the same store.
  *
  * <pre>{@code
  * admin.storage().check().brokers().forEach(broker -> broker.failure().ifPresent(System.err::println));

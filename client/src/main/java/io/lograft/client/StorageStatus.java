@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a cluster has in remote storage, and what has failed.
+ * The status of a cluster's remote storage: upload progress, backups, deleted topics and failures.
  *
  * <pre>{@code
  * for (StorageStatus.Topic topic : admin.storage().status().topics()) {
@@ -53,8 +53,8 @@ public record StorageStatus(
      * When the newest backups were written. A backup follows each change, so an old one is current unless it is behind.
      *
      * @param offsetsSaved the time of the newest restore point
-     * @param behind the longest time for which the backup of a change has been tried
-     * @param obstacle what the next restore point waits for; empty unless one is under way
+     * @param behind the longest time for which the backup of a change has been pending
+     * @param obstacle what the next restore point waits for; empty unless one is in progress
      */
     public record BackupTimes(
             Optional<Instant> metadataSaved,
@@ -66,7 +66,7 @@ public record StorageStatus(
         }
     }
 
-    /** Of all brokers together. */
+    /** Returns the backup times, aggregated over all brokers. */
     public BackupTimes backups() {
         List<BackupTimes> all = brokers.stream().map(Broker::backups).toList();
         return new BackupTimes(
@@ -96,12 +96,14 @@ public record StorageStatus(
                     .sum();
         }
 
-        /** The size of the leaders' logs. Like the following sums, it lacks the leaders that did not answer. */
+        /**
+         * Returns the total size of the leaders' logs. Like the other totals, it omits leaders that did not respond.
+         */
         public long localBytes() {
             return leaders().stream().mapToLong(Leader::localBytes).sum();
         }
 
-        /** The records that are not uploaded yet. */
+        /** Returns the number of records that are not uploaded yet. */
         public long waitingRecords() {
             return partitions.stream().mapToLong(Partition::waitingRecords).sum();
         }
@@ -134,13 +136,13 @@ public record StorageStatus(
     }
 
     /**
-     * A partition of such a topic.
+     * The remote storage status of one partition.
      *
      * @param leader id of the leader's broker, -1 while there is none
      * @param atLeader empty if the leader did not answer
      */
     public record Partition(int number, int leader, Uploaded remote, Optional<Leader> atLeader) {
-        /** The records that are not uploaded yet; 0 if the leader did not answer. */
+        /** Returns the number of records that are not uploaded yet, or 0 if the leader did not respond. */
         public long waitingRecords() {
             return atLeader.map(log -> Math.max(0, log.logEnd() - Math.max(log.start(), remote.end())))
                     .orElse(0L);
@@ -151,7 +153,7 @@ public record StorageStatus(
     public record Uploaded(long start, long end, long sizeBytes, boolean isBackup, Optional<Instant> lastUpload) {}
 
     /**
-     * What a partition's leader knows.
+     * The local log and upload state that a partition's leader reports.
      *
      * @param start offset of the oldest record that consumers can read
      * @param localStart offset of the oldest record on the leader's disk

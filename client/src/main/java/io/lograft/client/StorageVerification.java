@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a comparison of remote storage with the metadata has found.
+ * The result of {@link StorageAdmin#verify}, which compares the objects in remote storage with the metadata.
  *
  * <pre>{@code
  * StorageVerification found = admin.storage().verify("orders", StorageVerification.Depth.FULL, sofar -> {});
@@ -17,8 +17,9 @@ import java.util.Optional;
  * @param objectCount of the objects that are intact
  * @param sizeBytes of the records in those objects
  * @param problems the first 1,000 of {@code problemCount}
- * @param leftovers they cost space, but harm no record
- * @param backupCount of the intact restore points and backups of metadata and schemas. They are checked only with all topics
+ * @param leftovers unreferenced keys, which take space but affect no record
+ * @param backupCount of the intact restore points and backups of metadata and schemas. They are checked only with all
+ *     topics
  */
 public record StorageVerification(
         int partitionCount,

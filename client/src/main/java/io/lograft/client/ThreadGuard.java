@@ -4,13 +4,16 @@ import java.util.ConcurrentModificationException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
-/** Lets one thread at a time in, as often as it calls itself again. For all threads. */
+/**
+ * Detects concurrent use of a consumer or a transactional producer. It admits one thread at a time, and is reentrant.
+ * Thread-safe.
+ */
 final class ThreadGuard {
     private final AtomicReference<Thread> user = new AtomicReference<>();
-    /** How often the thread that is in came in. */
+    /** The reentrancy count of the owning thread. */
     private int depth;
 
-    /** Throws ConcurrentModificationException while another thread is in. */
+    /** Enters, or throws ConcurrentModificationException if another thread has entered. */
     void enter() {
         Thread me = Thread.currentThread();
         if (!user.compareAndSet(null, me) && user.get() != me) {
@@ -27,7 +30,10 @@ final class ThreadGuard {
         }
     }
 
-    /** Waits until it may enter, and asks the other thread to leave meanwhile; false once the time is over. */
+    /**
+     * Waits to enter, and repeatedly runs {@code request} to make the other thread leave. Returns false after the
+     * timeout.
+     */
     boolean enterWithin(long timeoutNs, Runnable request) {
         Thread me = Thread.currentThread();
         long deadlineNs = System.nanoTime() + timeoutNs;

@@ -30,7 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Builds the requests of {@link Admin} about topics. For all threads. */
+/** Builds and sends the requests of {@link Admin} about topics. Thread-safe. */
 final class TopicCalls {
     private static final int DELETION_ATTEMPT_MS = 2_000;
 
@@ -52,7 +52,10 @@ final class TopicCalls {
                         : CompletableFuture.completedFuture(AdminReplies.listing(result)));
     }
 
-    /** The lost answer may have been a refusal too. */
+    /**
+     * Throws if the topic differs from the requested one, because the lost response may also have been
+     * TOPIC_ALREADY_EXISTS.
+     */
     private static TopicListing requireAsAsked(TopicListing found, NewTopic asked) {
         if ((asked.partitionCount() > 0 && asked.partitionCount() != found.partitionCount())
                 || (asked.replicationFactor() > 0 && asked.replicationFactor() != found.replicationFactor())) {
@@ -63,7 +66,9 @@ final class TopicCalls {
         return found;
     }
 
-    /** It looks first, because a user who may use a topic often may not create one. */
+    /**
+     * Creates the topic unless it exists. It checks first, because a user who may use a topic often may not create one.
+     */
     CompletableFuture<Boolean> createTopicIfAbsent(NewTopic topic) {
         return isDone(describeTopic(topic.name()), ErrorCode.UNKNOWN_TOPIC)
                 .thenCompose(exists -> exists
@@ -71,7 +76,7 @@ final class TopicCalls {
                         : isDone(createTopic(topic), ErrorCode.TOPIC_ALREADY_EXISTS));
     }
 
-    /** False if the call is refused with this code. Any other failure stays one. */
+    /** Completes with true on success, and with false on this error code. Other failures are propagated. */
     private static CompletableFuture<Boolean> isDone(CompletableFuture<?> call, ErrorCode refusal) {
         return call.thenApply(answer -> true)
                 .exceptionallyCompose(failure ->
@@ -80,7 +85,7 @@ final class TopicCalls {
                                 : CompletableFuture.failedFuture(failure));
     }
 
-    /** A topic that was made by an attempt whose answer did not come. */
+    /** Looks up a topic that was created by an attempt whose response was lost. */
     private CompletableFuture<TopicListing> listed(String name) {
         return listTopics()
                 .thenApply(topics -> topics.stream()
@@ -90,7 +95,10 @@ final class TopicCalls {
                                 ErrorCode.UNKNOWN_TOPIC, "topic " + name + " was deleted right after it was created")));
     }
 
-    /** It looks the id up first, so that a retry spares a new topic of this name. Refusals are left to the deletion. */
+    /**
+     * Deletes a topic by its id, so that a retry cannot delete a recreated topic. If the id cannot be found, the
+     * deletion reports the error.
+     */
     CompletableFuture<Void> deleteTopic(String name) {
         DescribeTopicsRequest lookup =
                 DescribeTopicsRequest.newBuilder().addNames(name).build();
@@ -160,7 +168,7 @@ final class TopicCalls {
                 AdminServiceGrpc.getElectLeadersMethod(),
                 request,
                 reply -> reply.answer().getResultsList().stream()
-                        // Without named partitions, this refusal is the usual answer for those that were in order.
+                        // Without named partitions, this error is the normal result for those that need no election.
                         .map(result -> reply.mayBeDone()
                                         && !partitions.isEmpty()
                                         && ErrorCodes.fromProto(

@@ -17,15 +17,15 @@ import java.util.Optional;
  *
  * <p>Immutable.
  *
- * @param configs settings that differ from the default, and those that each topic has of its own
+ * @param configs the settings that differ from the default, and those that every topic stores itself
  * @param isInternal made by the cluster for its own use
  */
 public record TopicDescription(
         String name, TopicId id, List<Partition> partitions, Map<String, String> configs, boolean isInternal) {
 
     /**
-     * True where a partition has a leader, but refuses records with {@link Acks#ALL}, as fewer of its replicas are in
-     * sync than {@code min.insync.replicas}.
+     * Returns true if the partition has a leader, but rejects records with {@link Acks#ALL} because its ISR is smaller
+     * than {@code min.insync.replicas}.
      */
     public boolean isBelowMinimum(Partition partition) {
         int replicas = partition
@@ -75,7 +75,7 @@ public record TopicDescription(
                             .size();
         }
 
-        /** The replicas that it has once nothing is under way any more, in assignment order. */
+        /** Returns the replicas that the partition has once any reassignment completes, in assignment order. */
         public List<Integer> settledReplicas() {
             return reassignment.map(Reassignment::targetReplicas).orElse(replicas);
         }
@@ -107,7 +107,7 @@ public record TopicDescription(
             long lastStableOffset,
             Optional<Remote> remote,
             OffsetGaps gaps) {
-        /** Without gaps. */
+        /** Creates the state of a log without offset gaps. */
         public Log(
                 long logStart,
                 long highWatermark,
@@ -118,12 +118,12 @@ public record TopicDescription(
             this(logStart, highWatermark, logEnd, sizeBytes, lastStableOffset, remote, OffsetGaps.NONE);
         }
 
-        /** Without remote storage. */
+        /** Creates the state of a log without remote storage. */
         public Log(long logStart, long highWatermark, long logEnd, long sizeBytes, long lastStableOffset) {
             this(logStart, highWatermark, logEnd, sizeBytes, lastStableOffset, Optional.empty());
         }
 
-        /** Without an open transaction. */
+        /** Creates the state of a log without an open transaction. */
         public Log(long logStart, long highWatermark, long logEnd, long sizeBytes) {
             this(logStart, highWatermark, logEnd, sizeBytes, highWatermark);
         }
@@ -142,15 +142,14 @@ public record TopicDescription(
     public record Remote(long localStart, long end, long sizeBytes) {}
 
     /**
-     * A partition's replicas are on their way to others. Until all of the target are in sync it has the former ones as
-     * well.
+     * A running reassignment. The partition keeps its former replicas until all target replicas are in sync.
      *
      * <pre>{@code
      * partition.reassignment().ifPresent(moving -> System.out.println(moving.joiningReplicas() + " catch up"));
      * }</pre>
      *
-     * @param formerReplicas where it goes back to when it is cancelled
-     * @param throttleBytesPerSecond the most that a leader sends in all to replicas that join by reassignments; 0: no
+     * @param formerReplicas the replicas to which a cancellation returns
+     * @param throttleBytesPerSecond the total rate at which a leader sends to replicas that reassignments add; 0 for no
      *     limit
      */
     public record Reassignment(

@@ -3,7 +3,7 @@ package io.lograft.client;
 import io.lograft.model.TopicId;
 
 /**
- * A topic in a list.
+ * A topic's name, id, partition count and replication factor.
  *
  * <pre>{@code
  * admin.listTopics().forEach(topic -> System.out.println(topic.name()));
@@ -12,13 +12,13 @@ import io.lograft.model.TopicId;
  * <p>Immutable.
  *
  * @param isInternal made by the cluster for its own use
- * @param warning of a topic that was just made, a note for the administrator, such as that it has fewer replicas than
- *     usual; else empty
+ * @param warning a note about a topic that was just created, such as that it has fewer replicas than usual; otherwise
+ *     empty
  */
 public record TopicListing(
         String name, TopicId id, int partitionCount, int replicationFactor, boolean isInternal, String warning) {
 
-    /** Without a warning. */
+    /** Creates a listing without a warning. */
     public TopicListing(String name, TopicId id, int partitionCount, int replicationFactor, boolean isInternal) {
         this(name, id, partitionCount, replicationFactor, isInternal, "");
     }

@@ -33,7 +33,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * An operator's calls about transactions.
+ * Admin API that lists, describes and aborts transactions.
  *
  * <pre>{@code
  * TransactionAdmin transactions = cluster.admin().transactions();
@@ -41,7 +41,7 @@ import java.util.concurrent.CompletableFuture;
  * transactions.abort("billing-1");
  * }</pre>
  *
- * <p>May be used by many threads at once. All methods wait for the answer, and throw {@link LograftException}.
+ * <p>Thread-safe. All methods block, and throw {@link LograftException}.
  */
 public final class TransactionAdmin {
     private final Session session;
@@ -52,12 +52,12 @@ public final class TransactionAdmin {
         this.timeoutMs = timeoutMs;
     }
 
-    /** All transactional ids that the user may see, in order. */
+    /** Returns all transactional ids that you may see, sorted. */
     public List<TransactionDescription> list() {
         return list(ListTransactionsRequest.getDefaultInstance());
     }
 
-    /** The ids with a transaction that is open or being completed, in order. */
+    /** Returns the ids whose transaction is open or completing, sorted. */
     public List<TransactionDescription> listOpen() {
         return list(ListTransactionsRequest.newBuilder().setOpenOnly(true).build());
     }
@@ -75,7 +75,7 @@ public final class TransactionAdmin {
         return List.copyOf(found.values());
     }
 
-    /** Throws with UNKNOWN_TRANSACTIONAL_ID if there is no such id. */
+    /** Describes a transactional id. Throws with UNKNOWN_TRANSACTIONAL_ID if it does not exist. */
     public TransactionDescription describe(String transactionalId) {
         DescribeTransactionRequest request = DescribeTransactionRequest.newBuilder()
                 .setTransactionalId(transactionalId)
@@ -86,7 +86,10 @@ public final class TransactionAdmin {
                 view());
     }
 
-    /** Aborts the open transaction as its timeout would, and returns it as it was before, or is after a lost answer. */
+    /**
+     * Aborts the open transaction, as its timeout would. Returns its state before the abort, or its current state if a
+     * response was lost.
+     */
     public TransactionDescription abort(String transactionalId) {
         AbortTransactionRequest request = AbortTransactionRequest.newBuilder()
                 .setTransactionalId(transactionalId)
@@ -106,7 +109,7 @@ public final class TransactionAdmin {
         return description(answer(reply).getTransaction(), view());
     }
 
-    /** The transactions that are open in a partition, the oldest first. Asks its leader once. */
+    /** Returns the open transactions of a partition, oldest first. Queries its leader once, without retries. */
     public List<TransactionDescription.InPartition> openIn(TopicPartition partition) {
         new OffsetQuestions(session, timeoutMs).checkExists(partition);
         LeaderQuestion<ListOpenTransactionsRequest, ListOpenTransactionsResponse, ListOpenTransactionsResponse>
@@ -131,7 +134,10 @@ public final class TransactionAdmin {
                 .toList();
     }
 
-    /** The transactions that have offsets pending in a group. {@link #listOpen} has the ids of their producers. */
+    /**
+     * Returns the transactions that have offsets pending in a group. {@link #listOpen} maps their producer ids to
+     * transactional ids.
+     */
     public List<TransactionDescription.InGroup> pendingIn(String groupId) {
         Calls.Question<DescribeGroupsRequest, DescribeGroupsResponse> question = new Calls.Question<>(
                 GroupServiceGrpc.getDescribeGroupsMethod(),

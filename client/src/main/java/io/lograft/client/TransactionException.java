@@ -5,8 +5,8 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 
 /**
- * A call of a {@link TransactionalProducer} failed. {@link #remedy} says what to do next. The transaction is not
- * committed, unless the code is OUTCOME_UNKNOWN: then it may be.
+ * Thrown when a call of a {@link TransactionalProducer} fails. {@link #remedy} says what to do next. The transaction is
+ * not committed, except that it may be if the code is OUTCOME_UNKNOWN.
  *
  * <pre>{@code
  * try {

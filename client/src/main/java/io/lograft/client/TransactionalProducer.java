@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes records to any partitions, and commits offsets of groups, all or nothing. Readers of committed records see
- * them once the transaction is committed.
+ * A producer that writes records and commits consumer offsets atomically, in transactions. Consumers with
+ * {@code read_committed} isolation see the records once the transaction commits.
  *
  * <pre>{@code
  * try (TransactionalProducer producer = cluster.transactionalProducer("transfers-1")) {
@@ -37,8 +37,8 @@ import org.slf4j.LoggerFactory;
  * <p>A new producer fences all earlier ones of its transactional id, and aborts their open transaction. Failures are
  * {@link TransactionException}s, which say what to do next. {@link ExactlyOnceStage} does that for you.
  *
- * <p>For one thread at a time: a second one gets ConcurrentModificationException. Only {@link #close} may be called from
- * any thread.
+ * <p>For one thread at a time: a second one gets ConcurrentModificationException. Only {@link #close} may be called
+ * from any thread.
  */
 public final class TransactionalProducer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionalProducer.class);
@@ -146,7 +146,10 @@ public final class TransactionalProducer implements AutoCloseable {
         sendOffsets(() -> consumer.groupGeneration(offsets.keySet()), offsets);
     }
 
-    /** The same for a consumer that belongs to another thread or process. */
+    /**
+     * Commits offsets in the transaction for a consumer in another thread or process, and waits until the group has
+     * them.
+     */
     public void sendOffsets(GroupGeneration member, Map<TopicPartition, OffsetAndMetadata> offsets) {
         sendOffsets(() -> member, offsets);
     }

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Builds the requests of {@link Admin} about the metadata quorum. For all threads. */
+/** Builds and sends the requests of {@link Admin} about the metadata quorum. Thread-safe. */
 final class VoterCalls {
 
     private final AdminCalls calls;
@@ -50,7 +50,10 @@ final class VoterCalls {
         return change(once(AdminServiceGrpc.getRemoveVoterMethod(), request, ErrorCode.UNKNOWN_VOTER), timeout);
     }
 
-    /** True if it changed the quorum. Needs no call of its own, so it works with brokers of every release. */
+    /**
+     * Replaces a voter, and completes with true if the quorum changed. It needs no dedicated RPC, so it works with
+     * brokers of every release.
+     */
     CompletableFuture<Boolean> replaceVoter(
             int brokerId, Duration timeout, CompletableFuture<ClusterDescription> cluster) {
         return cluster.thenCombine(describeQuorum(), (known, quorum) -> VoterReplacement.of(brokerId, known, quorum))
@@ -63,7 +66,7 @@ final class VoterCalls {
                 });
     }
 
-    /** An earlier attempt may have made the change meanwhile, which the refusal {@code madeAlready} tells. */
+    /** Treats the error {@code madeAlready} as success, because an earlier attempt may have applied the change. */
     private static CompletableFuture<Boolean> made(
             CompletableFuture<QuorumDescription.Change> change, ErrorCode madeAlready) {
         return change.thenApply(done -> true)
@@ -99,7 +102,7 @@ final class VoterCalls {
                                 answer.getLeaderId(), List.copyOf(answer.getVotersList()))));
     }
 
-    /** What the lost answer has said. */
+    /** Reconstructs a lost response from the current state of the quorum. */
     private static QuorumDescription.Change outcome(QuorumDescription quorum, ClusterDescription cluster) {
         Map<Integer, String> ports = new HashMap<>();
         cluster.brokers().forEach(broker -> ports.put(broker.id(), "/" + broker.port()));

@@ -4,8 +4,8 @@ import io.lograft.model.ErrorCode;
 import java.util.Optional;
 
 /**
- * Decides what is left to do to replace a voter. It goes by the state of the cluster alone, so a replacement that was
- * interrupted can be repeated. Pure.
+ * The steps that remain to replace a voter of the metadata quorum. They follow from the cluster's state alone, so an
+ * interrupted replacement can be repeated. Pure.
  */
 enum VoterReplacement {
     /** The broker votes, and the leader hears it. */

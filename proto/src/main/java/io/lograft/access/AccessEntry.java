@@ -1,7 +1,13 @@
 package io.lograft.access;
 
-/** One thing that the metadata say about access. Constructors throw IllegalArgumentException for invalid values. */
+/**
+ * An access control entry in the cluster metadata: an ACL, a password, a role membership, a blocked user or a quota.
+ * Constructors throw IllegalArgumentException for invalid values.
+ */
 public sealed interface AccessEntry permits AccessRule, StoredPassword, RoleMember, BlockedUser, Quota {
-    /** An entry replaces the one with the same key. Keys are stored, so they never change. */
+    /**
+     * Returns the entry's key. An entry replaces any other with the same key. Keys are stored, so their format must not
+     * change.
+     */
     String key();
 }

@@ -1,12 +1,12 @@
 package io.lograft.access;
 
 /**
- * Allows or denies an operation; Kafka calls it an ACL.
+ * An ACL, which allows or denies a principal an operation on resources.
  *
  * @param principal {@code User:NAME}, {@code User:*} or {@code Role:NAME}
  * @param host the IP address of the client, a subnet such as {@code 10.0.0.0/8}, or {@code *}
- * @param resource with the name {@code *} every one of its type
- * @param isPrefix the rule is about all resources whose names begin so
+ * @param resource the name {@code *} matches all resources of its type
+ * @param isPrefix the rule matches all resources whose names start with this name
  */
 public record AccessRule(
         String principal, String host, Operation operation, Resource resource, boolean isPrefix, boolean isDeny)
@@ -24,7 +24,7 @@ public record AccessRule(
     }
 
     /**
-     * Allows from every host.
+     * Creates an ACL that allows the operation from every host.
      *
      * @param who a user's name, or a principal
      * @param resources such as {@code topic:orders}, {@code topic:orders-*}, {@code group:*} or {@code cluster}
@@ -41,24 +41,24 @@ public record AccessRule(
                 Names.principal(who), Names.ANY, operation, new Resource(resource.type(), fixed), isPrefix, false);
     }
 
-    /** The rule that denies the same. */
+    /** Returns a copy that denies the operation. */
     public AccessRule denying() {
         return new AccessRule(principal, host, operation, resource, isPrefix, true);
     }
 
-    /** The same for clients at one address, or in one subnet. */
+    /** Returns a copy that applies only to clients at this address or in this subnet. */
     public AccessRule from(String address) {
         return new AccessRule(principal, address, operation, resource, isPrefix, isDeny);
     }
 
-    /** True where the rule's resource is, or includes, this one. */
+    /** Returns true if the rule's resource pattern matches this resource. */
     public boolean isAbout(Resource asked) {
         String name = resource.name();
         return resource.type() == asked.type()
                 && (isPrefix ? asked.name().startsWith(name) : (name.equals(Names.ANY) || name.equals(asked.name())));
     }
 
-    /** As {@link #allow} reads them. */
+    /** Returns the resource pattern in the syntax of {@link #allow}. */
     public String resources() {
         return resource + (isPrefix ? Names.ANY : "");
     }

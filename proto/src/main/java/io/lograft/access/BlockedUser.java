@@ -1,6 +1,6 @@
 package io.lograft.access;
 
-/** A user who is not let in, whatever certificate, password or token they show. */
+/** A user whom the brokers reject, even with a valid certificate, password or token. */
 public record BlockedUser(String user) implements AccessEntry {
     public BlockedUser {
         Names.checkUser(user);

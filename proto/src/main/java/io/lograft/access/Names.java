@@ -6,25 +6,25 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The names of users and roles, and the principals that rules know them by. */
+/** Validates user and role names, and converts between names and ACL principals. */
 public final class Names {
     public static final String USER = "User:";
     public static final String ROLE = "Role:";
     /** In a rule: every user, every host, or every resource of a type. */
     public static final String ANY = "*";
-    /** The user name of a caller that has shown no identity. */
+    /** The user name of an unauthenticated caller. */
     public static final String ANONYMOUS = "ANONYMOUS";
 
     private static final int LENGTH_MAX = 512;
 
     private Names() {}
 
-    /** The principal of a plain name is that user's; a principal stays as it is. */
+    /** Returns {@code User:NAME} for a plain name. A principal is returned unchanged. */
     public static String principal(String name) {
         return name.startsWith(USER) || name.startsWith(ROLE) ? name : USER + name;
     }
 
-    /** The name of a user, whether written as a principal or not. */
+    /** Returns the user name without any {@code User:} prefix. */
     public static String user(String written) {
         return written.startsWith(USER) ? written.substring(USER.length()) : written;
     }
@@ -45,7 +45,7 @@ public final class Names {
         }
     }
 
-    /** ASCII, so that keys have the same order as texts and as bytes. */
+    /** Builds an entry's key. It is ASCII, so that keys sort the same as strings and as bytes. */
     static String key(String kind, Object... parts) {
         StringBuilder key = new StringBuilder("access/").append(kind);
         for (Object part : parts) {

@@ -1,6 +1,6 @@
 package io.lograft.access;
 
-/** An action on a resource. All but the last are Kafka's, by name and meaning. */
+/** An operation that an ACL allows or denies. All except {@code ALTER_ACCESS} have Kafka's names and meanings. */
 public enum Operation {
     ALL,
     READ,
@@ -13,15 +13,18 @@ public enum Operation {
     DESCRIBE_CONFIGS,
     ALTER_CONFIGS,
     IDEMPOTENT_WRITE,
-    /** The part of ALTER on the cluster that changes users and rights. The role operator lacks it; no rule names it. */
+    /**
+     * The part of ALTER on the cluster that changes users and permissions. The {@code operator} role lacks it, and no
+     * ACL can name it.
+     */
     ALTER_ACCESS;
 
-    /** Throws IllegalArgumentException, with all words, for an unknown one. */
+    /** Parses an operation's name. For an unknown one, throws IllegalArgumentException with the valid names. */
     public static Operation parse(String word) {
         return Names.parse("operation", values(), word);
     }
 
-    /** As commands and messages write it. */
+    /** Returns the name used in commands and messages, such as {@code describe-configs}. */
     public String word() {
         return Names.word(this);
     }

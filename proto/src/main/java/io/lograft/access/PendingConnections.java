@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The connections of a broker whose clients have not signed in. If there are too many, one is closed to make room for a
- * new one: the oldest of the address that has most. Refusing the new one instead would let silent connections lock
- * everybody out. Not for use by several threads at once.
+ * Tracks a broker's unauthenticated connections, and chooses which to close when there are too many: the oldest from
+ * the address that has the most. Rejecting new connections instead would let idle ones lock all clients out. Not
+ * thread-safe.
  *
  * @param <C> a connection
  */
@@ -22,7 +22,7 @@ public final class PendingConnections<C> {
         oldestFirst.computeIfAbsent(address, first -> new LinkedHashSet<>()).add(connection);
     }
 
-    /** False if the connection is not here. */
+    /** Removes a connection. Returns false if it was not tracked. */
     public boolean remove(C connection) {
         String address = addresses.remove(connection);
         if (address == null) {

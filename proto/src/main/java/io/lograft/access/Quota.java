@@ -3,7 +3,7 @@ package io.lograft.access;
 import java.math.BigDecimal;
 import java.util.Locale;
 
-/** How much some clients may use of each broker, per second. */
+/** A client quota: a per-second limit for a user or client id, which applies at each broker. */
 public record Quota(Owner owner, Kind kind, double value) implements AccessEntry {
     /** The limited quantities; in lower case these are Kafka's names. */
     public enum Kind {
@@ -14,7 +14,7 @@ public record Quota(Owner owner, Kind kind, double value) implements AccessEntry
         /** Partitions that are made or deleted, and other changes of the metadata. */
         CONTROLLER_MUTATION_RATE;
 
-        /** Throws IllegalArgumentException, with all words, for an unknown one. */
+        /** Parses a quota's name. For an unknown one, throws IllegalArgumentException with the valid names. */
         public static Kind parse(String word) {
             return Names.parse("quota", values(), word);
         }
@@ -29,7 +29,7 @@ public record Quota(Owner owner, Kind kind, double value) implements AccessEntry
      * not tell clients apart by it.
      */
     public record Owner(String user, String clientId) {
-        /** Every user, or every client id, has a quota of that size for itself. */
+        /** Stands for the default quota, which applies separately to each user or client id. */
         public static final String EACH = "<default>";
 
         @Override
@@ -46,7 +46,7 @@ public record Quota(Owner owner, Kind kind, double value) implements AccessEntry
         }
     }
 
-    /** For a removal, which goes by the key. */
+    /** Returns a quota with a placeholder value, for removing the stored one by its key. */
     public static Quota ofAnySize(Owner owner, Kind kind) {
         return new Quota(owner, kind, Double.MAX_VALUE);
     }

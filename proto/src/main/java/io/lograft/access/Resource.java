@@ -1,11 +1,11 @@
 package io.lograft.access;
 
-/** The object of a right. */
+/** A resource that ACLs protect, such as a topic, a group or the cluster. */
 public record Resource(Type type, String name) {
-    /** Named as in Kafka's tools. */
+    /** The cluster resource, named as in Kafka's tools. */
     public static final Resource CLUSTER = new Resource(Type.CLUSTER, "kafka-cluster");
 
-    /** Named as in Kafka. */
+    /** The resource types, named as in Kafka. */
     public enum Type {
         TOPIC,
         GROUP,
@@ -15,7 +15,7 @@ public record Resource(Type type, String name) {
         /** A subject of the schema registry. Kafka has no such type. */
         SUBJECT;
 
-        /** Throws IllegalArgumentException, with all words, for an unknown one. */
+        /** Parses a type's name. For an unknown one, throws IllegalArgumentException with the valid names. */
         public static Type parse(String word) {
             return Names.parse("type of resource", values(), word);
         }
@@ -51,7 +51,7 @@ public record Resource(Type type, String name) {
         return type == Type.CLUSTER ? CLUSTER : new Resource(type, text.substring(colon + 1));
     }
 
-    /** As {@link #parse} reads it. */
+    /** Returns the resource in the syntax of {@link #parse}. */
     @Override
     public String toString() {
         return equals(CLUSTER) ? "cluster" : Names.word(type) + ":" + name;

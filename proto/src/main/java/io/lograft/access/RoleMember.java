@@ -1,6 +1,6 @@
 package io.lograft.access;
 
-/** A user to whom the rules for {@code Role:role} apply. */
+/** A user's membership in a role. The ACLs for {@code Role:role} then apply to the user. */
 public record RoleMember(String role, String user) implements AccessEntry {
     public RoleMember {
         Names.check("a role's name", role);

@@ -8,7 +8,7 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/** The two kinds of SCRAM (RFC 5802), and their arithmetic. */
+/** The SASL mechanisms SCRAM-SHA-256 and SCRAM-SHA-512 (RFC 5802), with their hash functions. */
 public enum Scram {
     SHA_256(256),
     SHA_512(512);
@@ -19,7 +19,7 @@ public enum Scram {
         this.bits = bits;
     }
 
-    /** Its name in SASL. */
+    /** Returns the SASL mechanism name. */
     public String mechanism() {
         return "SCRAM-SHA-" + bits;
     }
@@ -28,7 +28,10 @@ public enum Scram {
         return bits / Byte.SIZE;
     }
 
-    /** Slow by design. Passwords are taken as UTF-8 without SASLprep, as Kafka takes them. */
+    /**
+     * Derives the salted password with PBKDF2, which is slow by design. As in Kafka, the password is UTF-8 without
+     * SASLprep.
+     */
     public byte[] salted(String password, byte[] salt, int iterations) {
         try {
             return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA" + bits)

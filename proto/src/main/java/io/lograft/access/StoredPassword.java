@@ -7,12 +7,12 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * The keys that a password is checked with; the password itself is kept nowhere. Salt and keys are Base64, and empty in
- * brokers' answers to clients.
+ * A user's SCRAM credential. The password itself is never stored. The salt and keys are Base64, and are empty in
+ * responses to clients.
  */
 public record StoredPassword(String user, Scram scram, int iterations, String salt, String storedKey, String serverKey)
         implements AccessEntry {
-    /** The range is Kafka's. */
+    /** The minimum iteration count. The allowed range is Kafka's. */
     public static final int ITERATIONS_MIN = 4_096;
 
     public static final int ITERATIONS_MAX = 16_384;
@@ -29,7 +29,7 @@ public record StoredPassword(String user, Scram scram, int iterations, String sa
         }
     }
 
-    /** From a password that was salted by {@link Scram#salted}. */
+    /** Creates a credential from the result of {@link Scram#salted}. */
     public static StoredPassword of(String user, Scram scram, int iterations, byte[] salt, byte[] salted) {
         Base64.Encoder text = Base64.getEncoder();
         return new StoredPassword(
@@ -41,7 +41,7 @@ public record StoredPassword(String user, Scram scram, int iterations, String sa
                 text.encodeToString(scram.hmac(salted, "Server Key")));
     }
 
-    /** One password, hashed for every SCRAM mechanism. */
+    /** Hashes a password for every SCRAM mechanism. */
     public static List<StoredPassword> ofEachMechanism(String user, String password) {
         List<StoredPassword> hashed = new ArrayList<>();
         for (Scram scram : Scram.values()) {
@@ -62,7 +62,7 @@ public record StoredPassword(String user, Scram scram, int iterations, String sa
                         .allMatch(hash -> hash.iterations == ITERATIONS_MIN && bytes(hash.salt).length == SALT_BYTES);
     }
 
-    /** False for one without secrets, and for keys that no password leads to. */
+    /** Returns false if the secrets are missing or have invalid lengths. */
     public boolean isComplete() {
         return !salt.isEmpty()
                 && salt.length() <= SALT_LENGTH_MAX
@@ -74,7 +74,7 @@ public record StoredPassword(String user, Scram scram, int iterations, String sa
         return new StoredPassword(user, scram, iterations, "", "", "");
     }
 
-    /** Slow by design. */
+    /** Returns true if the password matches. Slow by design. */
     public boolean isOf(String password) {
         return isClientKey(scram.hmac(scram.salted(password, bytes(salt), iterations), "Client Key"));
     }
@@ -91,7 +91,7 @@ public record StoredPassword(String user, Scram scram, int iterations, String sa
         return isClientKey(clientKey);
     }
 
-    /** Shows the client of such an exchange that the broker knows its keys. */
+    /** Returns the SCRAM server signature, which proves to the client that the broker has its keys. */
     public byte[] signature(String messages) {
         return scram.hmac(bytes(serverKey), messages);
     }

@@ -1,2 +1,5 @@
-/** The metadata of access control: rules, passwords, roles, blocks and quotas; and pending connections. Pure. */
+/**
+ * The access control entries of the cluster metadata: ACLs, passwords, roles, blocked users and quotas. It also has a
+ * tracker of unauthenticated connections. Pure.
+ */
 package io.lograft.access;

@@ -1,8 +1,8 @@
 package io.lograft.model;
 
 /**
- * Why something was refused or failed. The values are those of {@code ErrorCode} in {@code common.proto}, which says
- * what each means; a test holds the two against each other.
+ * The error codes of Lograft's protocol. They mirror {@code ErrorCode} in {@code common.proto}, which documents each
+ * one. A test checks that the two match.
  */
 public enum ErrorCode {
     NONE(0, Action.NONE),
@@ -131,7 +131,7 @@ public enum ErrorCode {
         return action == Action.RETRY || action == Action.REFRESH;
     }
 
-    /** True if the failure depends on the caller's identity, so that another password or right ends it. */
+    /** Returns true for an authentication or authorization error. */
     public boolean isDenial() {
         return switch (this) {
             case UNAUTHENTICATED,

@@ -142,7 +142,7 @@ public record Failure(
         return code == ErrorCode.REQUEST_TIMED_OUT && earlier != null ? earlier : this;
     }
 
-    /** Puts the topic's name back into a denial in which the broker has withheld it. */
+    /** Restores the topic's name in an authorization error in which the broker gave only its id. */
     public Failure naming(TopicId id, String topic) {
         boolean isHidden = id.toString().equals(details.get(TOPIC_ID)) && details.containsKey(DENIAL);
         return isHidden ? new Failure(code, details.get(DENIAL) + " topic:" + topic) : this;

@@ -1,6 +1,6 @@
 package io.lograft.model;
 
-/** Whether a replica must have flushed a record before it counts as held ({@code flush.mode}). */
+/** The values of {@code flush.mode}: whether a replica must fsync a record before it counts towards the commit. */
 public enum FlushMode {
     /** The record is fsynced. */
     COMMIT,

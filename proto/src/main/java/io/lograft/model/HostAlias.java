@@ -1,15 +1,15 @@
 package io.lograft.model;
 
 /**
- * Compose allows an underscore in the name of a host, but URIs and TLS do not. gRPC is given an alias of such a name,
- * which the resolver and the check of certificates turn back. Pure.
+ * Escapes underscores in host names, which Docker Compose allows but URIs and TLS do not. gRPC gets the escaped alias,
+ * and the name resolver and the certificate check convert it back. Pure.
  */
 public final class HostAlias {
     private static final String UNDERSCORE = "x--5f";
 
     private HostAlias() {}
 
-    /** The host itself unless it has an underscore. */
+    /** Returns the host with its underscores escaped. */
     public static String of(String host) {
         return host.replace("_", UNDERSCORE);
     }

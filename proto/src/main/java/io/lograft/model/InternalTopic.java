@@ -42,7 +42,7 @@ public enum InternalTopic {
                 .findFirst();
     }
 
-    /** The internal topic that an existing topic is, given its name and its mark in the metadata. */
+    /** Returns which internal topic an existing topic is, if any, given its name and its internal flag. */
     public static Optional<InternalTopic> of(String name, boolean isMarkedInternal) {
         return named(name).filter(topic -> isMarkedInternal || topic.isReservedIn(1));
     }
@@ -66,34 +66,34 @@ public enum InternalTopic {
         return metadataVersion >= sinceMetadataVersion;
     }
 
-    /** Why a user may not create it. */
+    /** Returns the error message for a user who tries to create the topic. */
     public String refusalToCreate() {
         return "'" + topicName + "' is the internal topic for " + contents + ", which is created with the first "
                 + keyName;
     }
 
-    /** Why a broker may not create it yet. */
+    /** Returns the error message for a metadata version that is too old for the topic. */
     public String refusalBeforeUpgrade() {
         return contents + " need metadata version " + sinceMetadataVersion + ": run `lograft metadata upgrade`";
     }
 
-    /** Why a client may not write to a partition of it. */
+    /** Returns the error message for a client that writes to the topic. */
     public String refusalToWrite(String partitionName) {
         return partitionName + " is written by the coordinators of " + contents + " only";
     }
 
-    /** Why a topic that is marked internal cannot get more partitions. */
+    /** Returns the error message for adding partitions to an internal topic. */
     public static String refusalToAddPartitions(String topicName) {
         return "'" + topicName + "' is an internal topic; "
                 + named(topicName).map(InternalTopic::keyName).orElse("key") + "s would move to other partitions";
     }
 
-    /** Why a topic that is marked internal cannot be deleted. */
+    /** Returns the error message for deleting an internal topic. */
     public static String refusalToDelete(String topicName) {
         return "'" + topicName + "' is an internal topic and cannot be deleted";
     }
 
-    /** What to tell the users of a cluster in which an ordinary topic has the name. */
+    /** Returns the error message for a cluster in which a user's topic has this name. */
     public String nameTaken() {
         return contents + " cannot be used while a user's topic is named '" + topicName
                 + "': copy its records to another topic if you need them, then delete it";

@@ -1,6 +1,9 @@
 package io.lograft.model;
 
-/** Which records of transactions a reader sees. Without transactions, both levels show the same. */
+/**
+ * A consumer's isolation level, like Kafka's {@code isolation.level}. Without transactions, both levels return the same
+ * records.
+ */
 public enum Isolation {
     /** Reading stops at the oldest open transaction, and the records of aborted ones are skipped. */
     COMMITTED,

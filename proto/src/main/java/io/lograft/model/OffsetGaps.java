@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The offsets that a partition has skipped. After a restore or a failover, clients may remember offsets whose records are
- * lost. So the partition continues far above them, and empty batches stand for the offsets between.
+ * The offset ranges that a partition has skipped. After a restore or a failover, clients may still hold offsets of lost
+ * records. So the partition continues far above them, and empty batches fill the gap.
  *
  * @param bounds the first offset of each gap, followed by the offset after it; ascending
  */
@@ -25,13 +25,13 @@ public record OffsetGaps(List<Long> bounds) {
         }
     }
 
-    /** No new record gets an offset below this one. */
+    /** Returns the end of the last gap, below which no new record is written. */
     public long floor() {
         return bounds.isEmpty() ? 0 : bounds.get(bounds.size() - 1);
     }
 
     /**
-     * The gaps of a partition that has lost its records from an offset on.
+     * Returns the gaps after the partition has lost its records from an offset on.
      *
      * @param reachedOffset the highest offset that the lost log is known to have reached, or 0
      * @param jumpCount 1, plus one for each other cluster that may have continued the same log
@@ -47,7 +47,7 @@ public record OffsetGaps(List<Long> bounds) {
         return new OffsetGaps(next.subList(Math.max(0, next.size() - 2 * GAPS_MAX), next.size()));
     }
 
-    /** How many offsets from the first to below the second lie in no gap. Never negative. */
+    /** Counts the offsets from {@code fromOffset} to below {@code endOffset}, excluding gaps. Never negative. */
     public long countBetween(long fromOffset, long endOffset) {
         long count = Math.max(0, endOffset - fromOffset);
         for (int i = 0; i < bounds.size(); i += 2) {
@@ -56,7 +56,7 @@ public record OffsetGaps(List<Long> bounds) {
         return count;
     }
 
-    /** The offset that lies so many offsets before another one, not counting the gaps. It may be negative. */
+    /** Returns the offset {@code count} offsets before another, skipping gaps. It may be negative. */
     public long before(long endOffset, long count) {
         long offset = endOffset - count;
         for (int i = bounds.size() - 2; i >= 0; i -= 2) {
@@ -68,7 +68,9 @@ public record OffsetGaps(List<Long> bounds) {
         return offset;
     }
 
-    /** The same in either direction. A positive count leads to a later offset, and at most to the greatest. */
+    /**
+     * Moves an offset by a positive or negative count, skipping gaps. The result is capped at {@code Long.MAX_VALUE}.
+     */
     public long shifted(long fromOffset, long count) {
         if (count <= 0) {
             return before(fromOffset, -count);

@@ -2,7 +2,7 @@ package io.lograft.model;
 
 import java.util.Comparator;
 
-/** A partition by its topic's identity, as brokers name it among themselves and on the wire. */
+/** Identifies a partition by topic id and partition number, as brokers and the wire protocol do. */
 public record PartitionId(TopicId topic, int partition) implements Comparable<PartitionId> {
     private static final Comparator<PartitionId> ORDER =
             Comparator.comparing(PartitionId::topic).thenComparingInt(PartitionId::partition);

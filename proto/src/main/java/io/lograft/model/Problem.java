@@ -1,6 +1,6 @@
 package io.lograft.model;
 
-/** Kinds of trouble that a cluster's metadata show. */
+/** The kinds of cluster health problem that the metadata reveals. */
 public enum Problem {
     NO_CONTROLLER,
     BROKER_NOT_LIVE,

@@ -3,11 +3,11 @@ package io.lograft.model;
 import java.util.List;
 
 /**
- * A schema as its author gives it.
+ * The type, text and references of a schema, as submitted to the schema registry.
  *
  * @param type {@code AVRO}, {@code PROTOBUF} or {@code JSON}
  * @param metadata Confluent's field of this name as a JSON object; empty for none
- * @param ruleSet the same for the rules, which clients execute
+ * @param ruleSet Confluent's rule set as a JSON object, which clients execute; empty for none
  */
 public record SchemaDefinition(
         String type, String text, List<SchemaReference> references, String metadata, String ruleSet) {

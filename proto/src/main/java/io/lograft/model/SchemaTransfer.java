@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What an import takes from another schema registry.
+ * The schema versions and settings to import from another schema registry.
  *
  * @param versions each after those that it refers to
  * @param configs the settings by subject. The empty subject stands for the default context
@@ -21,7 +21,7 @@ public record SchemaTransfer(List<SchemaVersion> versions, Map<String, Map<Strin
     private static final int PART_CHARS = 256 << 10;
 
     /**
-     * What an import has done.
+     * The result of an import.
      *
      * @param changedCount the versions and configs that were new or have changed
      * @param notes sentences about versions that had another schema here, and have moved to another subject
@@ -41,7 +41,7 @@ public record SchemaTransfer(List<SchemaVersion> versions, Map<String, Map<Strin
         configs = Map.copyOf(configs);
     }
 
-    /** The same content, in order, in parts that each fit into one call. */
+    /** Splits the content, in order, into parts that each fit into one call. */
     public List<SchemaTransfer> inParts() {
         List<SchemaTransfer> parts = new ArrayList<>();
         int first = 0;

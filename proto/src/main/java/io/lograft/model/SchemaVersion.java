@@ -5,7 +5,7 @@ package io.lograft.model;
  *
  * @param subject {@code :.CONTEXT:NAME} outside the default context. Empty, with version 0, if a schema is found by its
  *     id and you may read none of its subjects
- * @param id what records carry. Equal schemas have the same id under all subjects of a context
+ * @param id the schema id that records carry. Equal schemas have the same id under all subjects of a context
  * @param isDeleted softly deleted: it is still served by its id
  */
 public record SchemaVersion(

@@ -1,8 +1,9 @@
 package io.lograft.model;
 
 /**
- * The names of sealed topics. A deleted topic is sealed until its last records are uploaded: it keeps its replicas, and
- * has a name that no client can give, read or write. Only an election takes it.
+ * Builds and recognizes the internal names of sealed topics. A deleted topic stays sealed until its last records are in
+ * remote storage. It keeps its replicas under a name that clients cannot create, read or write. Only a leader election
+ * accepts that name.
  */
 public final class SealedNames {
     private static final String MARK = "~deleted~";
@@ -10,7 +11,7 @@ public final class SealedNames {
 
     private SealedNames() {}
 
-    /** Such as {@code orders~deleted~ID}. A sealed name stays as it is. */
+    /** Returns the sealed name, such as {@code orders~deleted~ID}. A sealed name is returned unchanged. */
     public static String of(String name, TopicId id) {
         return isSealed(name) ? name : name.substring(0, Math.min(name.length(), FORMER_CHARS_MAX)) + MARK + id;
     }

@@ -9,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The unit of a numeric setting. The end of a setting's name says it ({@code log.retention.ms}), and a number that
- * comes with a unit of its own is converted: {@code 7d} is 604800000 for a setting in milliseconds.
+ * The unit of a numeric setting, which follows from the suffix of its name ({@code log.retention.ms}). It converts
+ * values with an explicit unit: {@code 7d} is 604800000 for a setting in milliseconds.
  */
 public enum SettingUnit {
     MILLISECONDS(1, "milliseconds, or with a unit such as 30s, 15min, 12h or 7d"),
@@ -59,7 +59,7 @@ public enum SettingUnit {
         this.description = description;
     }
 
-    /** The unit that the name of a setting says. */
+    /** Returns the unit that a setting's name implies. */
     public static SettingUnit of(String setting) {
         List<String> words = Arrays.asList(setting.split("\\.", -1));
         return switch (words.get(words.size() - 1)) {
@@ -72,14 +72,14 @@ public enum SettingUnit {
         };
     }
 
-    /** For people: the units that a number may be written in; empty for a mere count. */
+    /** Describes the accepted units for users. Empty for a plain count. */
     public String description() {
         return description;
     }
 
     /**
-     * Reads a number: digits, with underscores between them if that helps a reader, and perhaps a unit. Throws
-     * IllegalArgumentException where it is none, or not a whole number of this unit.
+     * Parses a number with optional underscores and an optional unit. Throws IllegalArgumentException if it is invalid,
+     * or not a whole number in this unit.
      */
     public long parse(String text) {
         Matcher matcher = NUMBER.matcher(text.length() > CHARS_MAX ? "" : text);
@@ -120,9 +120,8 @@ public enum SettingUnit {
     }
 
     /**
-     * A warning for a number of milliseconds that was most likely meant as seconds: 3600, 86400 and 604800 are an hour,
-     * a day and a week in seconds, and odd numbers in milliseconds. Only of settings for which hours and days are
-     * usual; of a timeout it cannot be told.
+     * Returns a warning for a millisecond value that was probably meant as seconds, such as 3600, 86400 or 604800. Only
+     * settings that are usually hours or days are checked, because such a value is plausible for a timeout.
      */
     public static Optional<String> secondsNote(String setting, String value) {
         if (!LONG_TIME.matcher(setting).find() || !value.matches("[0-9]{1,18}")) {

@@ -1,4 +1,4 @@
 package io.lograft.model;
 
-/** The value of a setting as it is written, and the place that sets it. */
+/** The unparsed value of a setting, and where it was set. */
 public record SettingValue(String text, String origin) {}

@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 
-/** The text of a file with settings or keys, however an editor has saved it. No message quotes the content. Pure. */
+/**
+ * Decodes and parses settings and key files in the encodings that editors use. Error messages never quote the content.
+ * Pure.
+ */
 public final class SettingsText {
     /** The character that malformed UTF-8 decodes to. */
     private static final char REPLACEMENT = '\uFFFD';
@@ -18,7 +21,7 @@ public final class SettingsText {
     private SettingsText() {}
 
     /**
-     * For Lograft's own files. A comment may be in a code page, but a value is not guessed.
+     * Decodes one of Lograft's own files. Only its comments may contain bytes that are not valid Unicode.
      *
      * @throws IllegalArgumentException with a message that continues a sentence after the file's name
      */
@@ -39,7 +42,9 @@ public final class SettingsText {
         }
     }
 
-    /** For the files of other programs. What is not Unicode is read as ISO 8859-1, as Kafka reads its properties. */
+    /**
+     * Decodes another program's file. If it is not Unicode, it is read as ISO 8859-1, as Kafka reads its properties.
+     */
     public static String lenient(byte[] bytes) {
         try {
             return withoutInvisible(TextEncoding.decode(bytes));
@@ -54,7 +59,7 @@ public final class SettingsText {
         return text.replace('\u00a0', ' ').replace("\ufeff", "");
     }
 
-    /** Throws IllegalArgumentException if a backslash and a u are followed by no character code. */
+    /** Parses Java properties. Throws IllegalArgumentException for a malformed Unicode escape. */
     public static Map<String, String> properties(String text) {
         Properties properties = new Properties();
         try {

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How editors, shells and spreadsheets save a text: as UTF-8, with or without a byte order mark, as UTF-16, which
- * some programs on Windows call Unicode, or as UTF-32 with its mark. Code pages are not told apart and not guessed.
+ * Detects the encoding of a text file and decodes it: UTF-8 with or without a byte order mark, UTF-16 ("Unicode" on
+ * Windows), or UTF-32 with a mark. Legacy code pages are not detected.
  */
 public final class TextEncoding {
     /** The charsets with a byte order mark; a longer mark comes before the one that it begins with. */
@@ -23,7 +23,9 @@ public final class TextEncoding {
 
     private TextEncoding() {}
 
-    /** The text without its byte order mark; throws CharacterCodingException where it is in none of these encodings. */
+    /**
+     * Decodes the text without its byte order mark. Throws CharacterCodingException if the encoding is not supported.
+     */
     public static String decode(byte[] bytes) throws CharacterCodingException {
         Optional<Charset> marked = marked(bytes);
         int start = marked.map(TextEncoding::markBytes).orElse(0);
@@ -40,7 +42,7 @@ public final class TextEncoding {
                 .findFirst();
     }
 
-    /** True if further bytes could make a byte order mark of these. */
+    /** Returns true if these bytes are an incomplete byte order mark. */
     public static boolean isPartOfMark(byte[] head) {
         return MARKED.stream().anyMatch(each -> head.length < markBytes(each) && mayBe(head, each));
     }
@@ -59,7 +61,7 @@ public final class TextEncoding {
         return Arrays.equals(head, 0, length, mark(charset), 0, length);
     }
 
-    /** UTF-16 shows by the zero in its first character, which is an ASCII one in all files of ours. */
+    /** Detects UTF-16 by the zero byte in the first character, which is ASCII in all of Lograft's files. */
     private static Charset unmarked(byte[] bytes) {
         if (bytes.length < 2 || (bytes[0] == 0) == (bytes[1] == 0)) {
             return StandardCharsets.UTF_8;

@@ -26,7 +26,9 @@ public record TopicId(long high, long low) implements Comparable<TopicId> {
         return fromBytes(HexFormat.of().parseHex(text));
     }
 
-    /** Stands for the topic in a denial to a user who may not learn its name. */
+    /**
+     * Returns the text that replaces the topic's name in an authorization error, for a user who may not see the name.
+     */
     public String inDenial() {
         return "the topic with the id " + this;
     }

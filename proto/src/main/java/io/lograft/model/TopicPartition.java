@@ -2,7 +2,7 @@ package io.lograft.model;
 
 import java.util.Comparator;
 
-/** A partition by its topic's name, as people and application code know it. */
+/** Identifies a partition by topic name and partition number, as applications do. */
 public record TopicPartition(String topic, int partition) implements Comparable<TopicPartition> {
     private static final Comparator<TopicPartition> ORDER =
             Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);

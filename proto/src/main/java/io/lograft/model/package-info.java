@@ -1,2 +1,2 @@
-/** Words of the domain that everything shares: ids, offsets, epochs and error codes. Pure values. */
+/** The value types that the SDK and the brokers share, such as ids, offsets, epochs and error codes. Pure. */
 package io.lograft.model;

@@ -10,9 +10,8 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Builds batches of format version 2, one after the other, with the same growing array. Offsets of the records are
- * dense from 0 unless {@link #appendAt} says otherwise; the leader gives the batch its place. Not for use by several
- * threads at once.
+ * Builds record batches in Kafka's format version 2, reusing one growing array. Offsets are consecutive from 0 unless
+ * {@link #appendAt} is used, and the leader assigns the base offset. Not thread-safe.
  */
 public final class BatchBuilder {
 
@@ -33,7 +32,7 @@ public final class BatchBuilder {
     /**
      * Starts the first batch.
      *
-     * @param targetBytes size that a batch does not pass before compression, unless by its first record
+     * @param targetBytes the maximum uncompressed size of a batch, unless its first record is larger
      */
     public BatchBuilder(int targetBytes) {
         if (targetBytes < BatchHeader.SIZE_BYTES) {
@@ -56,8 +55,8 @@ public final class BatchBuilder {
     }
 
     /**
-     * Adds a record, unless the batch has some already and would pass its target size: then nothing changes and the
-     * answer is false. Throws IllegalArgumentException for a record above {@link #RECORD_BYTES_MAX}.
+     * Adds a record. Returns false, and changes nothing, if the batch is not empty and would exceed its target size.
+     * Throws IllegalArgumentException for a record above {@link #RECORD_BYTES_MAX}.
      *
      * @param timestampMs milliseconds since the epoch, -1 for none
      * @param key key, or null
@@ -68,10 +67,10 @@ public final class BatchBuilder {
     }
 
     /**
-     * The same for a record whose place among the batch's offsets is told: there may be gaps, as compaction leaves
-     * them.
+     * Adds a record at an explicit offset delta, which may leave a gap as compaction does. Returns false if it does not
+     * fit.
      *
-     * @param offsetDelta of the record to the batch's base offset; above that of the record before
+     * @param offsetDelta relative to the base offset, and above that of the previous record
      */
     public boolean appendAt(int offsetDelta, long timestampMs, byte[] key, byte[] value, List<RecordHeader> headers) {
         if (offsetDelta < 0 || (recordCount > 0 && offsetDelta <= lastOffsetDelta)) {
@@ -129,8 +128,8 @@ public final class BatchBuilder {
     }
 
     /**
-     * The batch, in an array of its own: base offset 0, leader epoch -1. The builder keeps its records until
-     * {@link #reset}. Throws IllegalStateException for a batch without records.
+     * Returns the batch in a new array, with base offset 0 and leader epoch -1. The builder keeps its records until
+     * {@link #reset}. Throws IllegalStateException if it is empty.
      */
     public byte[] build(BatchOptions options) {
         if (recordCount == 0) {

@@ -3,7 +3,7 @@ package io.lograft.record;
 import io.lograft.model.ErrorCode;
 
 /**
- * The defect of bytes that should be a record batch.
+ * Describes why a record batch is corrupt or invalid.
  *
  * @param code the error for the peer
  * @param message one sentence with the values that matter

@@ -64,10 +64,10 @@ public record BatchHeader(
     /** Attribute bit 4: part of a transaction. */
     public static final int TRANSACTIONAL_ATTRIBUTE = 0x10;
 
-    /** Attribute bit 5: a marker of the system, not for applications. */
+    /** Attribute bit 5: a control batch, which applications do not see. */
     public static final int CONTROL_ATTRIBUTE = 0x20;
 
-    /** Attribute bit 6: compaction put the time when tombstones may go into the base timestamp. */
+    /** Attribute bit 6: the base timestamp holds the delete horizon, after which compaction may remove tombstones. */
     public static final int DELETE_HORIZON_ATTRIBUTE = 0x40;
 
     /** Reads the header at {@code position}; the buffer's own position stays. Does not check anything. */
@@ -135,7 +135,7 @@ public record BatchHeader(
         return (attributes & TRANSACTIONAL_ATTRIBUTE) != 0;
     }
 
-    /** True if compaction put the time when tombstones may go into the base timestamp. */
+    /** Returns true if the base timestamp holds the delete horizon, after which compaction may remove tombstones. */
     public boolean hasDeleteHorizon() {
         return (attributes & DELETE_HORIZON_ATTRIBUTE) != 0;
     }

@@ -43,7 +43,7 @@ public record BatchOptions(
         }
     }
 
-    /** Without a producer: a retry may leave a duplicate. */
+    /** Returns options without a producer id, so a retry may create a duplicate. */
     public static BatchOptions plain(Compression compression) {
         return new BatchOptions(compression, compression.levelDefault(), -1, (short) -1, -1, 0, CREATE_TIME);
     }
@@ -55,17 +55,17 @@ public record BatchOptions(
                 compression, compression.levelDefault(), producerId, producerEpoch, baseSequence, 0, CREATE_TIME);
     }
 
-    /** The same at another level of the codec. */
+    /** Returns a copy with this compression level. */
     public BatchOptions withLevel(int newLevel) {
         return new BatchOptions(compression, newLevel, producerId, producerEpoch, baseSequence, flags, logAppendTimeMs);
     }
 
-    /** The same with all records given the time of their appending, in milliseconds since the epoch. */
+    /** Returns a copy that gives all records this log append time, in milliseconds since the epoch. */
     public BatchOptions withLogAppendTime(long timeMs) {
         return new BatchOptions(compression, level, producerId, producerEpoch, baseSequence, flags, timeMs);
     }
 
-    /** The same with these attribute bits: transactional, control, or 0. */
+    /** Returns a copy with these attribute bits: transactional, control, or 0. */
     public BatchOptions withFlags(int newFlags) {
         return new BatchOptions(compression, level, producerId, producerEpoch, baseSequence, newFlags, logAppendTimeMs);
     }

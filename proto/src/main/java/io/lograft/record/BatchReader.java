@@ -5,10 +5,9 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Walks the batches that follow each other in a buffer, without copying: {@code while (reader.advance())
- * use(reader.batch());}, then {@link #fault()} tells whether the end was reached or something that is no batch. Checks
- * the frame of each batch (size, magic) and nothing else: {@link RecordBatch#verifyCrc} and {@link BatchValidator} do
- * the rest. Never throws for bad bytes. Not for use by several threads at once.
+ * Iterates over the record batches in a buffer without copying: {@code while (reader.advance()) use(reader.batch());}.
+ * Afterwards {@link #fault()} shows whether it stopped at invalid bytes. It checks only each batch's size and magic;
+ * {@link RecordBatch#verifyCrc} and {@link BatchValidator} do the rest. It never throws for bad bytes. Not thread-safe.
  */
 public final class BatchReader {
 

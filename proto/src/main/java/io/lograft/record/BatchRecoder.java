@@ -10,18 +10,20 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Gives batches another codec. The records stay byte for byte the same, and so does the header but for codec, length
- * and checksum. Immutable, for any thread.
+ * Recompresses record batches with another codec. The records stay identical, and the header changes only in codec,
+ * length and checksum. Immutable and thread-safe.
  */
 public final class BatchRecoder {
     private static final int ORDINARY_BYTES_MAX = 4 << 20;
-    /** Batches that expand to more take turns, so their memory does not grow with the number of threads. */
+    /**
+     * Serializes the recompression of larger batches, so that their memory does not grow with the number of threads.
+     */
     private static final Object ONE_LARGE_BATCH = new Object();
 
     private final Compression compression;
     private final int level;
 
-    /** Makes one for a codec at one of its levels. */
+    /** Creates a recoder for this codec and level. */
     public BatchRecoder(Compression compression, int level) {
         this.compression = Objects.requireNonNull(compression, "compression");
         if (!compression.hasLevel(level)) {
@@ -30,12 +32,12 @@ public final class BatchRecoder {
         this.level = level;
     }
 
-    /** The codec that batches get. */
+    /** Returns the target codec. */
     public Compression compression() {
         return compression;
     }
 
-    /** The level at which they get it. */
+    /** Returns the target compression level. */
     public int level() {
         return level;
     }
@@ -49,7 +51,7 @@ public final class BatchRecoder {
     public record Recoded(ByteBuffer batch, Optional<BatchFault> fault) {}
 
     /**
-     * The batch, which is not changed, with the codec of this recoder, in an array of its own.
+     * Returns a recompressed copy of the batch in a new array.
      *
      * @param plainBytesMax bound on the decompressed size of the records, all of which are held in memory
      */

@@ -6,9 +6,8 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * Makes a batch with fewer records out of another, for compaction: each record keeps its offset, the batch its two
- * ends, its leader epoch, its producer and its codec. One after the other, with the same growing array. Not for use by
- * several threads at once.
+ * Rebuilds a record batch with only the records that compaction keeps. They keep their offsets, and the batch keeps its
+ * base and last offsets, leader epoch, producer and codec. It reuses one growing array. Not thread-safe.
  */
 public final class BatchRewriter {
     /** Keeps the base timestamp, and with it a delete horizon, as it is. */
@@ -43,7 +42,7 @@ public final class BatchRewriter {
     /** Keeps a record of the batch; in the order of their offsets. */
     public void keep(DecodedRecord record) {
         int contentSize = record.endPosition() - record.contentPosition();
-        // With the time of appending the records' own says nothing.
+        // With log append time, the records' own timestamps are meaningless.
         long timestampDelta = source.isLogAppendTime() ? 0 : record.timestampMs() - baseTimestampMs;
         int offsetDelta = (int) (record.offset() - source.baseOffset());
         int size = 1 + Varints.sizeOfLong(timestampDelta) + Varints.sizeOf(offsetDelta) + contentSize;
@@ -58,7 +57,7 @@ public final class BatchRewriter {
         maxTimestampMs = Math.max(maxTimestampMs, record.timestampMs());
     }
 
-    /** The batch, in a buffer of its own; without records it is as {@link #empty} has it. */
+    /** Returns the batch in a new buffer. If no record was kept, it equals the result of {@link #empty}. */
     public ByteBuffer finish() {
         if (recordCount == 0) {
             return empty(source);
@@ -79,7 +78,7 @@ public final class BatchRewriter {
         return withHeader(batch, source, attributes, baseTimestampMs, maxTimestampMs, recordCount);
     }
 
-    /** A batch without its records: its ends, and its producer with the sequences, but no timestamp. */
+    /** Returns a batch without records or timestamps, which keeps the source's offset range, producer and sequences. */
     public static ByteBuffer empty(BatchHeader source) {
         int attributes = source.attributes()
                 & (BatchHeader.LOG_APPEND_TIME_ATTRIBUTE

@@ -5,9 +5,9 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * A broker's checks of a batch before it appends it. Answers with a value and never throws for bad bytes. Checks the
- * header and the checksum, and decompresses nothing; {@link #checkRecords(RecordBatch, int)} goes further. Immutable,
- * for any thread.
+ * Validates a record batch before a broker appends it. It checks the header and the checksum without decompressing;
+ * {@link #checkRecords(RecordBatch, int)} also checks the records. It returns faults, and never throws for bad bytes.
+ * Immutable and thread-safe.
  */
 public final class BatchValidator {
 
@@ -38,10 +38,9 @@ public final class BatchValidator {
     }
 
     /**
-     * For batches from clients, which may set neither offsets nor the marks of the system: base offset and leader epoch
-     * are not looked at, as the leader replaces them. Some clients that speak Kafka's protocol fill in a sequence
-     * without a producer, or another greatest timestamp than the records have; {@link #checkRecords(RecordBatch, int)}
-     * corrects both.
+     * Returns a validator for batches from clients, which may not be control batches or use log append time. It ignores
+     * the base offset and leader epoch, which the leader replaces. Some Kafka clients send a sequence without a
+     * producer id, or a wrong maximum timestamp; {@link #checkRecords(RecordBatch, int)} corrects both.
      *
      * @param sizeBytesMax greatest size of a batch, header included
      */
@@ -50,16 +49,16 @@ public final class BatchValidator {
     }
 
     /**
-     * For batches from a log: of a leader, or from disk. Gaps left by compaction are legal here, and so is any size.
+     * Returns a validator for batches from a leader or from disk. It allows any size, and the gaps that compaction
+     * leaves.
      */
     public static BatchValidator forLeaders() {
         return new BatchValidator(Origin.LEADER, Integer.MAX_VALUE);
     }
 
     /**
-     * For batches that a client brings from another log, with their offsets. Gaps are legal as in any log; producers
-     * and transactions are not, as they mean nothing here. A greatest timestamp that the records do not have is
-     * corrected.
+     * Returns a validator for batches that are imported from another log with their offsets. It allows gaps, but no
+     * producer ids or transactions, which are meaningless in this cluster. A wrong maximum timestamp is corrected.
      *
      * @param sizeBytesMax greatest size of a batch, header included
      */
@@ -86,7 +85,7 @@ public final class BatchValidator {
         return fault.isPresent() ? BatchVerdict.refused(fault.get()) : BatchVerdict.accepted(reader.batch());
     }
 
-    /** Checks all batches between position and limit; the first fault found is the answer. */
+    /** Checks all batches between position and limit, and returns the first fault. */
     public Optional<BatchFault> checkAll(ByteBuffer buffer) {
         BatchReader reader = BatchReader.over(buffer);
         while (reader.advance()) {
@@ -105,7 +104,7 @@ public final class BatchValidator {
         if (fault.isPresent()) {
             return fault;
         }
-        // Before any other field: all of them are as wrong as the checksum says.
+        // Check the CRC first, because no other field can be trusted if it is wrong.
         int crc = batch.crcOfContent();
         if (crc != header.crc()) {
             return corrupt("checksum is " + Integer.toHexString(crc) + ", the header says "
@@ -119,9 +118,8 @@ public final class BatchValidator {
     }
 
     /**
-     * Walks all records, too, and decompresses them in a stream, of which no more than a buffer is held: that they are
-     * as many as the header says, have a sound layout, offsets in order (from clients: without gaps) and the greatest
-     * timestamp that the header claims. A checksum that fits says nothing of all that.
+     * Checks what a checksum cannot: the records' count, layout, offset order (without gaps for clients) and maximum
+     * timestamp. It decompresses them as a stream, and holds only one buffer.
      *
      * @param plainBytesMax bound on the decompressed size of the records
      */
@@ -130,7 +128,8 @@ public final class BatchValidator {
     }
 
     /**
-     * The same, and that no record has a timestamp before or after these; one without a timestamp may pass.
+     * Checks the records like {@link #checkRecords(RecordBatch, int)}, and that their timestamps are within these
+     * bounds. Records without a timestamp are allowed.
      *
      * @param earliestMs in milliseconds since the epoch, as {@code latestMs}
      */

@@ -3,7 +3,7 @@ package io.lograft.record;
 import java.util.Optional;
 
 /**
- * A batch that passed a check, or the reason for its refusal.
+ * The result of validating a record batch: the accepted batch, or its fault.
  *
  * @param batch null if there is a fault; carries its decoded header on to the next step
  */

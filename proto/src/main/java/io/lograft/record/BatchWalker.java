@@ -4,12 +4,12 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Walks over the batches of a segment file through a window of memory. Messages of formats 0 and 1 are walked too,
- * because they have their offset, length and magic at the same places.
+ * Iterates over the record batches of a segment file through a read-ahead window. It also handles messages of formats 0
+ * and 1, whose offset, length and magic are at the same positions.
  *
- * <p>The walker knows where batches begin and how to read little. What counts as damage depends on who walks: a
- * broker's log must be whole and without gaps, a dump shows whatever it can, and Kafka's files may end in zeros. So a
- * {@link DamagePolicy} judges each batch, and the walk stops at the first damage. For one thread and one walk.
+ * <p>What counts as damage depends on the caller: a broker's log must be complete and without gaps, a dump shows
+ * whatever it can, and Kafka's files may end in zeros. So a {@link DamagePolicy} checks each batch, and the walk stops
+ * at the first damage. Single-use and not thread-safe.
  *
  * @param <X> what reading the file may throw
  */
@@ -133,7 +133,7 @@ public final class BatchWalker<X extends Exception> {
         return window.slice(start(), count);
     }
 
-    /** The accepted batch in an array of its own. What the file lacks of it is zero. */
+    /** Copies the accepted batch into a new array. Bytes beyond the file's end are zero. */
     public ByteBuffer copy() throws X {
         ByteBuffer copy = ByteBuffer.allocate(lastSizeBytes);
         if (isLoaded(position, lastSizeBytes)) {

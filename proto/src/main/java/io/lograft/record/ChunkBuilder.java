@@ -5,12 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Collects the batches of another cluster's partition as this cluster takes them. Records, offsets, times and codecs
- * stay. Here the offsets of a log have no gap: where the other log has one, or something that no consumer sees, a batch
- * without records stands for them. Producers and transactions stay behind, as their ids name others here.
+ * Prepares batches from another cluster's partition for appending here, and groups them into chunks. Records, offsets,
+ * timestamps and codecs are preserved. A log here must cover every offset, so empty batches fill the source's gaps and
+ * replace batches that consumers do not see. Producer ids and transaction flags are removed, because the ids are not
+ * valid here.
  */
 public final class ChunkBuilder {
-    /** A request with more takes no less time for each byte. */
+    /** Larger requests are no faster per byte. */
     private static final int CHUNK_BYTES = 1 << 20;
 
     private static final int BATCHES_MAX = 500;
@@ -24,12 +25,15 @@ public final class ChunkBuilder {
         this.nextOffset = nextOffset;
     }
 
-    /** Where the next batch belongs. */
+    /** Returns the offset that follows the added batches. */
     public long nextOffset() {
         return nextOffset;
     }
 
-    /** Takes a copy of a batch that consumers see, so that a log which keeps it does not keep the buffer around it. */
+    /**
+     * Adds a batch that is visible to consumers. It is copied, so that a log that keeps it does not retain the
+     * surrounding buffer.
+     */
     public void add(RecordBatch batch) {
         if (batch.baseOffset() < nextOffset) {
             throw new IllegalArgumentException(
@@ -46,7 +50,7 @@ public final class ChunkBuilder {
         append(copy);
     }
 
-    /** Passes over offsets that have no record. */
+    /** Adds empty batches up to this offset. */
     public void fillTo(long offset) {
         while (nextOffset < offset) {
             long next = Math.min(offset, nextOffset + Integer.MAX_VALUE);
@@ -60,7 +64,7 @@ public final class ChunkBuilder {
         nextOffset = batch.nextOffset();
     }
 
-    /** True where this batch had better begin a new chunk. */
+    /** Returns true if this batch should start a new chunk. */
     public boolean isFullFor(RecordBatch batch) {
         return !isEmpty()
                 && (sizeBytes + BatchHeader.SIZE_BYTES + batch.sizeBytes() > CHUNK_BYTES
@@ -71,14 +75,14 @@ public final class ChunkBuilder {
         return batches.isEmpty();
     }
 
-    /** The collected batches in one buffer; the next chunk goes on behind them. */
+    /** Returns the collected batches in one buffer, and starts the next chunk. */
     public ByteBuffer take() {
         ByteBuffer chunk = ByteBuffer.allocate(sizeBytes);
         takeBatches().forEach(batch -> chunk.put(batch.bytes()));
         return chunk.flip();
     }
 
-    /** The same with each batch in a buffer of its own. */
+    /** Returns the collected batches, each in its own buffer, and starts the next chunk. */
     public List<RecordBatch> takeBatches() {
         List<RecordBatch> taken = batches;
         batches = new ArrayList<>();

@@ -9,7 +9,7 @@ import io.lograft.record.codec.ZstdCodec;
 import java.util.List;
 import java.util.Optional;
 
-/** How the records of a batch are compressed. The numbers stand in bits 0 to 2 of a batch's attributes. */
+/** The compression types of a record batch. Their ids are stored in bits 0 to 2 of its attributes. */
 public enum Compression {
     NONE(0, "none", new NoCodec()),
     GZIP(1, "gzip", new GzipCodec()),
@@ -39,17 +39,17 @@ public enum Compression {
         return label;
     }
 
-    /** The least level, the fastest; codecs without levels have 0 only. */
+    /** Returns the lowest compression level. Codecs without levels have only 0. */
     public int levelMin() {
         return codec.levelMin();
     }
 
-    /** The greatest level, the densest. */
+    /** Returns the highest compression level. */
     public int levelMax() {
         return codec.levelMax();
     }
 
-    /** The level where none is asked for. */
+    /** Returns the default compression level. */
     public int levelDefault() {
         return codec.levelDefault();
     }
@@ -59,7 +59,10 @@ public enum Compression {
         return level >= levelMin() && level <= levelMax();
     }
 
-    /** Why this process cannot use the codec; empty where it can. The first call loads its native library, if any. */
+    /**
+     * Returns why this process cannot use the codec, or empty if it can. The first call loads its native library, if
+     * any.
+     */
     public Optional<String> whyUnusable() {
         return codec.whyUnusable();
     }
@@ -68,12 +71,12 @@ public enum Compression {
         return codec;
     }
 
-    /** The codec with this number; empty for a number that names none. */
+    /** Returns the codec with this id, or empty if it is unknown. */
     public static Optional<Compression> forBits(int bits) {
         return bits >= 0 && bits < BY_BITS.size() ? Optional.of(BY_BITS.get(bits)) : Optional.empty();
     }
 
-    /** The codec with this name, in any case; empty for any other text. */
+    /** Returns the codec with this name, ignoring case, or empty if it is unknown. */
     public static Optional<Compression> forLabel(String label) {
         return BY_BITS.stream().filter(c -> c.label.equalsIgnoreCase(label)).findFirst();
     }

@@ -93,17 +93,17 @@ public final class DecodedRecord {
         return copy(valuePosition, valueSize);
     }
 
-    /** The key in place, read-only, or null. For short keys {@link #key} is faster. */
+    /** Returns a read-only view of the key, or null. For short keys {@link #key} is faster. */
     public ByteBuffer keyBuffer() {
         return view(keyPosition, keySize);
     }
 
-    /** The value in place, read-only, or null. */
+    /** Returns a read-only view of the value, or null. */
     public ByteBuffer valueBuffer() {
         return view(valuePosition, valueSize);
     }
 
-    /** The array that the record lies in, to be read only: a way around copies for code that looks at many keys. */
+    /** Returns the backing array, which must not be modified. It avoids copies in code that reads many keys. */
     public byte[] array() {
         return bytes;
     }

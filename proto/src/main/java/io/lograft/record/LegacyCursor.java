@@ -10,9 +10,9 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Reads message sets of formats 0 and 1, forward, as records; compressed sets are read through their wrappers, so a
- * caller sees plain records only. Use as {@link RecordCursor}: never throws for bad bytes, {@link #fault()} tells why
- * it stopped. Checksums are always verified. Not for use by several threads at once.
+ * Iterates over the records in Kafka's legacy message formats 0 and 1, and unwraps compressed message sets. Like
+ * {@link RecordCursor}, it never throws for bad bytes, and {@link #fault()} shows why it stopped. Checksums are always
+ * verified. Not thread-safe.
  */
 public final class LegacyCursor {
 

@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32;
 
 /**
- * One message of format 0 or 1, in place. A compressed one wraps a message set: its value. {@link LegacyCursor} makes
- * these and reads their records. Immutable as long as the bytes do not change.
+ * A view of one message in Kafka's legacy format 0 or 1. A compressed message wraps a message set in its value.
+ * {@link LegacyCursor} creates these views. Immutable as long as the bytes do not change.
  */
 public final class LegacyMessage {
 
@@ -77,7 +77,9 @@ public final class LegacyMessage {
                 : null;
     }
 
-    /** The offset written in the message; in a wrapper that of its last message, within one of format 1 relative. */
+    /**
+     * Returns the stored offset. A wrapper has that of its last message. Inside a wrapper of format 1, it is relative.
+     */
     public long offset() {
         return buffer.getLong(0);
     }

@@ -6,24 +6,26 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * Producer ids and sequences of producers that go by a name which an application chose. Pure.
+ * Derives a named producer's id from its name, and maps its sequences to batch header fields. Pure.
  *
- * <p>The id is the first 62 bits of the name's SHA-256 with bit 62 set. The ids that the metadata quorum hands out
- * count up from 0 in blocks, so they never get there. A sequence of 46 bits lies in the batch header as producer epoch
- * (the upper 15 bits) and base sequence (the lower 31). Unlike those of other producers such sequences only rise, gaps
- * are allowed, and no epoch fences another one. The records of a batch are of one epoch; its base sequence is the last
- * record's less the number of those before, so it is above the first record's where the batch leaves sequences out.
+ * <p>The id is the first 62 bits of the name's SHA-256, with bit 62 set. Ids from the metadata quorum count up from 0
+ * in blocks, and never reach that range.
+ *
+ * <p>A sequence has 46 bits: the upper 15 are stored as the producer epoch, and the lower 31 as the base sequence.
+ * Unlike ordinary sequences they never wrap, may have gaps, and no epoch fences another. All records of a batch share
+ * one epoch. Its base sequence is the last record's minus the number of records before that, so with gaps it is above
+ * the first record's.
  */
 public final class NamedProducerId {
-    /** Characters of a name, at most. */
+    /** The maximum length of a name, in characters. */
     public static final int NAME_LENGTH_MAX = 249;
 
     /** The greatest sequence. */
     public static final long SEQUENCE_MAX = (1L << 46) - 1;
 
     /**
-     * A producer whose name ends with its process counts from here. The log keeps sequences but no names, so only the
-     * sequence can tell every replica that such a producer need not be kept once it has stopped retrying.
+     * The first sequence of a temporary producer, whose name does not outlive its process. The log stores sequences but
+     * no names, so this range is how replicas know that they may expire it once it has stopped retrying.
      */
     public static final long TEMPORARY_FROM = 0x3A5C_8000_0000L;
 
@@ -41,8 +43,8 @@ public final class NamedProducerId {
     }
 
     /**
-     * The id under which a broker stores what a user sends with the id of a name. Each user has separate sequences, so
-     * no user can make another's records count as duplicates.
+     * Returns the producer id that a broker stores for this user and the id of a name. Each user has separate
+     * sequences, so no user can make another's records count as duplicates.
      */
     public static long ofUser(String user, long idOfName) {
         byte[] name = user.getBytes(StandardCharsets.UTF_8);
@@ -67,7 +69,10 @@ public final class NamedProducerId {
         return producerId >= MARKER;
     }
 
-    /** True for a named producer that may resend after a restart, which its last sequence tells. */
+    /**
+     * Returns true for a named producer that may resend after a restart, as its last sequence is outside the temporary
+     * range.
+     */
     public static boolean isLasting(long producerId, short epoch, int lastSequence) {
         long sequence = sequence(epoch, lastSequence);
         return isNamed(producerId) && (sequence < TEMPORARY_FROM || sequence >= TEMPORARY_FROM + TEMPORARY_COUNT);

@@ -6,9 +6,8 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * One record batch of format version 2, in place: a view over a region of a buffer, nothing is copied. Writing through
- * it changes the buffer; over a read-only one it throws ReadOnlyBufferException. Not for use by several threads at once
- * while one of them writes.
+ * A zero-copy view of one record batch in Kafka's format version 2. Its mutators write to the underlying buffer, and
+ * throw ReadOnlyBufferException if that is read-only. Not thread-safe while a thread writes.
  */
 public final class RecordBatch {
     /** No topic takes a larger batch, because one must fit into a message of 16 MiB between brokers. */
@@ -27,9 +26,9 @@ public final class RecordBatch {
     }
 
     /**
-     * The batch at {@code position}, as long as its length field says; the buffer's own position is neither used nor
-     * moved. Its structure is not checked here (see {@link BatchReader} and {@link BatchValidator}); throws
-     * IllegalArgumentException when it does not lie within the buffer's capacity or is shorter than a header.
+     * Returns a view of the batch at {@code position}, with the size from its length field. The buffer's position is
+     * neither used nor moved. Throws IllegalArgumentException if the batch exceeds the buffer's capacity or is shorter
+     * than a header. For other checks, see {@link BatchReader} and {@link BatchValidator}.
      */
     public static RecordBatch at(ByteBuffer buffer, int position) {
         ByteBuffer rest = buffer.duplicate().clear().position(position).slice();
@@ -114,7 +113,7 @@ public final class RecordBatch {
         return records(RecordCursor.DECOMPRESSED_BYTES_MAX);
     }
 
-    /** The records, decompressed into one array of the size that {@link #plainSizeBytes} has told. */
+    /** Returns a cursor that decompresses into one array, whose size {@link #plainSizeBytes} has measured. */
     public RecordCursor recordsOfSize(int plainSizeBytes) {
         return RecordCursor.over(this, plainSizeBytes, plainSizeBytes);
     }
@@ -127,8 +126,8 @@ public final class RecordBatch {
     }
 
     /**
-     * Tells the offset and the time of each record. Unlike {@link #records} this takes a few kilobytes of memory, however
-     * far the batch expands. Returns the damage at which it ended, if any.
+     * Passes the offset and timestamp of each record to a visitor. Unlike {@link #records}, this takes a few kilobytes
+     * however far the batch expands. Returns the fault that stopped it, if any.
      */
     public Optional<BatchFault> outline(RecordOutlines outlines) {
         return Optional.ofNullable(
@@ -147,7 +146,7 @@ public final class RecordBatch {
         return (int) crc.getValue();
     }
 
-    /** Gives the batch its place in the log. Both fields lie outside the checksum, so nothing else changes. */
+    /** Sets the base offset and the leader epoch. The checksum covers neither, so nothing else changes. */
     public void assign(long baseOffset, int leaderEpoch) {
         buffer.putLong(BatchHeader.BASE_OFFSET_POSITION, baseOffset);
         buffer.putInt(BatchHeader.LEADER_EPOCH_POSITION, leaderEpoch);
@@ -168,9 +167,8 @@ public final class RecordBatch {
     }
 
     /**
-     * Takes out of the header the fields that mean something only in the cluster in which the batch was written: its
-     * producer with the sequences, and that it was part of a transaction. The checksum changes with it, the records do
-     * not.
+     * Clears the producer id, epoch, sequence and transactional flag, which are valid only in the batch's original
+     * cluster. Updates the checksum.
      */
     public void forgetProducer() {
         short attributes = buffer.getShort(BatchHeader.ATTRIBUTES_POSITION);

@@ -9,10 +9,10 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Reads the records of one batch, forward: {@code while (cursor.advance()) use(cursor.record());}, then {@link
- * #fault()} tells whether the end was reached or damage. Never throws for bad bytes. Compressed records are
- * decompressed as a whole at the start, within a bound. A batch in an array of the heap is read in place; from any
- * other buffer its records are first copied to the heap, once. Not for use by several threads at once.
+ * Iterates over the records of one batch: {@code while (cursor.advance()) use(cursor.record());}. Afterwards
+ * {@link #fault()} shows whether it stopped at corrupt data. It never throws for bad bytes. Compressed records are
+ * decompressed at the start, within a limit. A batch in a heap array is read in place, and any other is first copied to
+ * the heap. Not thread-safe.
  */
 public final class RecordCursor {
 

@@ -3,7 +3,7 @@ package io.lograft.record;
 import java.util.Arrays;
 import java.util.Objects;
 
-/** A named value that travels with a record. The value may be null; the array is not copied. Names may repeat. */
+/** A record header: a key and a value. The value may be null, and its array is not copied. Keys may repeat. */
 public final class RecordHeader {
 
     private final String key;

@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Passes over all records of a batch and checks their layout, without making objects of them and without holding more
- * than a buffer of decompressed bytes. For one batch, and one thread.
+ * Scans the records of a batch and checks their layout, without creating record objects, and holding only one buffer of
+ * decompressed bytes. Single-use and not thread-safe.
  */
 final class RecordWalk {
     private static final int BUFFER_BYTES = 16 * 1024;
@@ -19,7 +19,7 @@ final class RecordWalk {
     private final BatchHeader header;
     private final boolean isDense;
     private final int plainBytesMax;
-    /** Null where all is in the buffer from the start. */
+    /** The decompressing stream; null if all records are already in the buffer. */
     private InputStream rest;
 
     private byte[] buffer;
@@ -30,7 +30,7 @@ final class RecordWalk {
 
     private long recordEnd;
 
-    /** Null if nobody wants to know. */
+    /** Null if there is no visitor. */
     private RecordOutlines outlines;
 
     private int lastDelta = -1;
@@ -38,7 +38,7 @@ final class RecordWalk {
     private long minTimestampMs = Long.MAX_VALUE;
 
     /**
-     * Makes a walk for a batch.
+     * Creates a scanner for one batch.
      *
      * @param isDense offsets must have no gaps
      * @param plainBytesMax bound on the decompressed size of the records
@@ -49,18 +49,18 @@ final class RecordWalk {
         this.plainBytesMax = plainBytesMax;
     }
 
-    /** Walks until the outlines want no more; answers with the first fault, or null. */
+    /** Scans until the visitor stops it. Returns the first fault, or null. */
     BatchFault run(RecordBatch batch, RecordOutlines wanted) {
         outlines = wanted;
         return run(batch);
     }
 
-    /** The size of the records, after a whole walk. */
+    /** Returns the uncompressed size of the records, after a complete scan. */
     long plainBytes() {
         return passedBytes + position;
     }
 
-    /** Walks; answers with the first fault, or null. */
+    /** Scans the batch, and returns the first fault, or null. */
     BatchFault run(RecordBatch batch) {
         Optional<Compression> codec = Compression.forBits(header.codecBits());
         if (codec.isEmpty()) {
@@ -130,7 +130,7 @@ final class RecordWalk {
         return codec.codec().reader(bytes, start, size);
     }
 
-    /** False if the walk is to end here. */
+    /** Checks and skips one record. Returns false if the visitor ends the scan. */
     private boolean passRecord(int index) throws IOException {
         recordEnd = Long.MAX_VALUE;
         long size = varint(index);

@@ -1,14 +1,14 @@
 package io.lograft.record;
 
 /**
- * The sequences of a batch that travel beside its header, which has room for one sequence and a count only. Pure.
+ * Extra producer sequence information that accompanies a batch, because its header holds only one sequence and a count.
+ * Pure.
  *
- * @param first sequence of the batch's first record, 0 where the header's base sequence is it
+ * @param first the sequence of the first record; 0 if it is the header's base sequence
  * @param previous the sequence that the producer sent to the partition before this batch, 0 for none
- * @param isOldestPending a producer without a name has gone back to this batch, so no earlier one is still to be
- *     written
- * @param idOfName the producer id that the client sent, if the broker has replaced it by {@link NamedProducerId#ofUser};
- *     else 0
+ * @param isOldestPending an ordinary producer is resending from this batch, so no earlier one is pending
+ * @param idOfName the producer id that the client sent, if the broker has replaced it by
+ *     {@link NamedProducerId#ofUser}; else 0
  * @param hasEpochPerTransaction each transaction of the producer has an epoch of its own, and so begins at sequence 0
  */
 public record SentSequences(
@@ -25,7 +25,7 @@ public record SentSequences(
         this(first, previous, isOldestPending, idOfName, false);
     }
 
-    /** The sequences from a producer with a name. */
+    /** Creates the sequences of a named producer's batch. */
     public SentSequences(long first, long previous) {
         this(first, previous, false);
     }
@@ -34,7 +34,10 @@ public record SentSequences(
         this(first, previous, isOldestPending, 0);
     }
 
-    /** The same for a batch that was sent with this producer id, and has its user's now. */
+    /**
+     * Returns a copy that records the producer id which the client sent, before the broker replaced it with the
+     * per-user id.
+     */
     public SentSequences sentAs(long producerId) {
         return new SentSequences(first, previous, isOldestPending, producerId, hasEpochPerTransaction);
     }

@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * The end of a producer's transaction in one partition. In the log it is Kafka's control batch of one record, whose key
- * has the outcome and whose value has the number.
+ * A commit or abort marker, which ends a producer's transaction in one partition. It is stored as Kafka's control batch
+ * of one record, with the outcome in the key and the number in the value.
  *
  * @param producerEpoch an epoch above the producer's fences the batches of the lower ones
  * @param number counts the transactions of a transactional id; stored where Kafka has the coordinator's epoch
@@ -26,7 +26,7 @@ public record TransactionMarker(long producerId, short producerEpoch, Outcome ou
         COMMIT
     }
 
-    /** The control batch, in a buffer of its own; the leader gives it its place. */
+    /** Encodes the marker as a control batch in a new buffer. The leader assigns its offset. */
     public ByteBuffer toBatch(long timestampMs) {
         short type = outcome == Outcome.COMMIT ? COMMIT_TYPE : ABORT_TYPE;
         byte[] key =

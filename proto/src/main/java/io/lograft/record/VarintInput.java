@@ -1,8 +1,8 @@
 package io.lograft.record;
 
 /**
- * A position in an array, read forward as zigzag varints and runs of bytes. It never reads past its limit and never
- * throws: a value that does not fit makes {@link #isBroken} true for good, and reads as 0.
+ * Reads zigzag varints from a byte array. It never reads past its limit and never throws: an invalid value reads as 0,
+ * and sets {@link #isBroken} permanently.
  */
 final class VarintInput {
 
@@ -60,7 +60,7 @@ final class VarintInput {
         return (raw >>> 1) ^ -(raw & 1);
     }
 
-    /** Passes over {@code size} bytes, where -1 stands for null and takes none. */
+    /** Skips {@code size} bytes. A size of -1 stands for null, and skips none. */
     void skip(int size) {
         if (size < -1 || size > limit - position) {
             broken = true;

@@ -1,6 +1,6 @@
 package io.lograft.record;
 
-/** Zigzag varints as the batch format has them: sizes, and writing into an array. {@link VarintInput} reads them. */
+/** Sizes and writes the zigzag varints of the record batch format. {@link VarintInput} reads them. */
 final class Varints {
 
     private Varints() {}
@@ -13,7 +13,7 @@ final class Varints {
         return sizeOfRaw((value << 1) ^ (value >> 63));
     }
 
-    /** Writes at {@code position}, answers the position behind; the array must have room. */
+    /** Writes a varint at {@code position}, and returns the position after it. The array must have room. */
     static int write(byte[] bytes, int position, int value) {
         int rest = (value << 1) ^ (value >> 31);
         int at = position;
@@ -25,7 +25,7 @@ final class Varints {
         return at;
     }
 
-    /** Writes at {@code position}, answers the position behind; the array must have room. */
+    /** Writes a varlong at {@code position}, and returns the position after it. The array must have room. */
     static int writeLong(byte[] bytes, int position, long value) {
         long rest = (value << 1) ^ (value >> 63);
         int at = position;

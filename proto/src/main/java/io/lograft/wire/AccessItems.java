@@ -18,7 +18,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Entries about access as messages, and back. Reading throws IllegalArgumentException for an invalid item. */
+/**
+ * Converts access entries (ACLs, passwords, roles, blocked users and quotas) to and from Protobuf messages. Decoding
+ * throws IllegalArgumentException for an invalid item.
+ */
 public final class AccessItems {
     private AccessItems() {}
 

@@ -2,7 +2,7 @@ package io.lograft.wire;
 
 import io.grpc.Metadata;
 
-/** The headers by which a call says whose it is. */
+/** The gRPC headers that identify and authenticate a caller. */
 public final class CallHeaders {
     /** Basic or Bearer. */
     public static final Metadata.Key<String> AUTHORIZATION = key("authorization");

@@ -8,9 +8,9 @@ import io.grpc.Status;
 import java.util.function.IntConsumer;
 
 /**
- * The broker that a call is meant for. An address does not identify a broker: a published port, a tunnel or an outdated
- * DNS entry may lead to another one. So the caller names its target in headers, and {@link CallTargetCheck} refuses the
- * call at any other broker.
+ * The cluster and broker that a gRPC call is meant for. An address does not identify a broker: a published port, a
+ * tunnel or a stale DNS entry may lead to another one. So the caller names its target in headers, and
+ * {@link CallTargetCheck} rejects the call at any other broker.
  *
  * @param clusterId empty if any cluster may answer
  * @param brokerId {@link #ANY_BROKER} if any broker of that cluster may answer

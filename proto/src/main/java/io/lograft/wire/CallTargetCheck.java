@@ -28,7 +28,7 @@ public final class CallTargetCheck implements ServerInterceptor {
         String targetCluster = headers.get(CallTarget.CLUSTER_HEADER);
         String ownCluster = clusterId.get();
         if (targetCluster != null && !ownCluster.isEmpty() && !targetCluster.equals(ownCluster)) {
-            // The caller has not signed in yet, so it is not told this cluster's id.
+            // The caller is not authenticated yet, so this cluster's id is not disclosed.
             return refuse(call, CallTarget.OTHER_CLUSTER_TEXT, "another cluster, not to cluster " + targetCluster);
         }
         String targetBroker = headers.get(CallTarget.BROKER_HEADER);

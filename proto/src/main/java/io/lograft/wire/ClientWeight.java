@@ -1,6 +1,9 @@
 package io.lograft.wire;
 
-/** How busy a client is, as one number. Brokers keep the heaviest clients by it, and the SDK sorts by it. */
+/**
+ * Combines a client's request rate and byte rate into one load score. Brokers use it to keep their busiest clients, and
+ * the SDK to sort them.
+ */
 public final class ClientWeight {
     /** A flood of small requests must rank high too. */
     private static final int BYTES_PER_REQUEST = 1024;

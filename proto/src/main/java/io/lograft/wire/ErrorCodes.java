@@ -5,7 +5,7 @@ import io.lograft.model.Failure;
 import java.util.HashMap;
 import java.util.Map;
 
-/** {@link ErrorCode} and the enum of {@code common.proto}, which have the same numbers. */
+/** Converts between {@link ErrorCode} and the enum of {@code common.proto}, which have the same numbers. */
 public final class ErrorCodes {
     private static final Map<Integer, ErrorCode> BY_NUMBER = byNumber();
 
@@ -36,7 +36,7 @@ public final class ErrorCodes {
         return codes;
     }
 
-    /** A failure as answers carry it. */
+    /** Builds the Protobuf failure for a response. */
     public static io.lograft.proto.v1.Failure failure(ErrorCode code, String message) {
         return failure(new Failure(code, message));
     }

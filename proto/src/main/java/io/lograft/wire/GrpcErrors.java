@@ -17,8 +17,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Error codes as gRPC statuses, and back. A status carries a {@code google.rpc.ErrorInfo} with our domain, the name of
- * the code in {@code common.proto} as reason, and the values that matter as metadata.
+ * Converts between Lograft's error codes and gRPC statuses. A status carries a {@code google.rpc.ErrorInfo} with
+ * Lograft's domain, the code's name in {@code common.proto} as reason, and the details as metadata.
  */
 public final class GrpcErrors {
     /** Domain of every ErrorInfo that a broker sends. */

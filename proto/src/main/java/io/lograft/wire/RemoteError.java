@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A failure of a whole call, as the other side told it or as gRPC itself found it.
+ * The error of a whole gRPC call, as reported by the server or by gRPC itself.
  *
  * @param message one sentence with the values that matter
  * @param details the values by name, where the other side sent them

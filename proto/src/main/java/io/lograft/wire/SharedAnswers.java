@@ -10,8 +10,8 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * Reads answers that are mostly records with one copy, where gRPC makes two. All bytes fields of an answer share one
- * array, so a field that is kept keeps the whole answer in memory.
+ * A gRPC marshaller that parses record-heavy responses with one copy instead of two. All bytes fields of a response
+ * share one array, so keeping one field keeps the whole response in memory.
  */
 public final class SharedAnswers<A> implements MethodDescriptor.Marshaller<A> {
     private final MethodDescriptor.Marshaller<A> usual;
@@ -22,7 +22,7 @@ public final class SharedAnswers<A> implements MethodDescriptor.Marshaller<A> {
         this.parser = parser;
     }
 
-    /** The same method, with its answers read in this way. */
+    /** Returns a copy of the method descriptor that parses responses with this marshaller. */
     public static <Q, A> MethodDescriptor<Q, A> of(MethodDescriptor<Q, A> method, Parser<A> parser) {
         return method.toBuilder()
                 .setResponseMarshaller(new SharedAnswers<>(method.getResponseMarshaller(), parser))

@@ -9,8 +9,8 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
 /**
- * Bytes between protobuf messages and buffers, without copying where the message holds them in one piece, as parsed
- * messages do. Safe for use by several threads.
+ * Converts between Protobuf {@code ByteString}s and buffers or topic ids. It avoids a copy if the bytes are contiguous,
+ * as in parsed messages. Thread-safe.
  */
 public final class WireBytes {
     private WireBytes() {}

@@ -3,7 +3,7 @@ package io.lograft.wire;
 import io.lograft.model.Isolation;
 import io.lograft.proto.v1.IsolationLevel;
 
-/** Isolation levels to and from their messages. A reader that names none sees committed records only. */
+/** Converts isolation levels to and from Protobuf. An unspecified level means {@code COMMITTED}. */
 public final class WireIsolation {
     private WireIsolation() {}
 

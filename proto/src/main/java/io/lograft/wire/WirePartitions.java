@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Sets of partitions to and from their messages, which group them by topic. */
+/** Converts sets of partitions to and from Protobuf messages, which group them by topic. */
 public final class WirePartitions {
     private WirePartitions() {}
 

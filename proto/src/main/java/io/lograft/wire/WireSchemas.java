@@ -11,7 +11,7 @@ import io.lograft.proto.v1.SubjectVersion;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The values of the schema registry as messages, and back. */
+/** Converts the schema registry's types to and from Protobuf messages. */
 public final class WireSchemas {
     private WireSchemas() {}
 

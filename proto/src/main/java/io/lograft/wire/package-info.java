@@ -1,5 +1,5 @@
 /**
- * Between the model and the generated messages and gRPC statuses; broker and client use it alike. Generated types stop
- * here and in the packages that talk gRPC: they never reach code that decides.
+ * Converts between the model's types and Protobuf messages or gRPC statuses, for both brokers and clients. Generated
+ * types are used only here and in the packages that speak gRPC, and never reach the pure cores.
  */
 package io.lograft.wire;

@@ -5,18 +5,18 @@ import io.lograft.table.commit.TopicFacts;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The ends that the partitions had when a worker first saw them. Pure. */
+/** The offsets that an Iceberg table's backfill must reach: each partition's end when the worker first saw it. Pure. */
 final class BackfillGoal {
     private final Map<Integer, Long> ends = new HashMap<>();
     private TopicFacts topic;
 
-    /** An end only falls, which it does if records are lost. */
+    /** Updates the target offsets. They only decrease, which happens if records are lost. */
     void see(TopicFacts now) {
         topic = now;
         now.logs().forEach((partition, log) -> ends.merge(partition, log.end(), Math::min));
     }
 
-    /** The offsets from these marks to the ends. */
+    /** Returns how many offsets remain between these positions and the targets. */
     long left(Map<Integer, ReadMark> marks) {
         return topic.logs().entrySet().stream()
                 .mapToLong(log -> log.getValue()
@@ -25,7 +25,9 @@ final class BackfillGoal {
                 .sum();
     }
 
-    /** True if a partition may have lost the record before its mark. Only the answer to a fetch tells whether it has. */
+    /**
+     * Returns true if an unclean election may have lost the record before a position. Only a fetch can confirm that.
+     */
     boolean isInDoubt(Map<Integer, ReadMark> marks) {
         return topic.logs().entrySet().stream().anyMatch(log -> {
             ReadMark mark = marks.get(log.getKey());

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Locale;
 
-/** Shows how far the tables are with the records that they lacked at first. Owned by: the command's thread. */
+/** Prints the progress of the Iceberg tables' initial backfill. Owned by: the command's thread. */
 final class BackfillProgress implements AutoCloseable {
     private static final Duration LINE_INTERVAL = Duration.ofSeconds(5);
 

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.apache.iceberg.exceptions.CommitStateUnknownException;
 import org.apache.iceberg.exceptions.RESTException;
 
-/** Says in one line why a round has failed. The libraries wrap the cause that matters in several others. */
+/** Formats a table worker's exception as one line with its root cause, which the libraries wrap in several layers. */
 final class FailureText {
     private static final int CAUSES_MAX = 10;
 

@@ -11,13 +11,13 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The records of a round, by their day. An open Parquet file takes megabytes, and timestamps may be scattered over any
- * number of days. So the records wait here, and are written one day after the other.
+ * Buffers the records of one Iceberg commit, grouped by day. An open Parquet file takes megabytes, and timestamps may
+ * span any number of days. So the records wait here, and are written one day at a time.
  */
 final class HeldRound {
     private static final long DAY_MS = 86_400_000;
 
-    /** About what the objects of a record, a header or a day take beside their bytes. */
+    /** The estimated object overhead of a record, a header or a day. */
     private static final int OBJECT_BYTES = 96;
 
     /** Each day is a file at least, whose description stays in memory until the commit. */
@@ -66,7 +66,7 @@ final class HeldRound {
         return bytes == null ? 0 : bytes.length;
     }
 
-    /** Of all records that were added. */
+    /** Returns the estimated memory of all records that were added. */
     long sizeBytes() {
         return sizeBytes;
     }
@@ -75,7 +75,10 @@ final class HeldRound {
         return byDay.size() >= DAYS_MAX;
     }
 
-    /** The day is null for records without a timestamp. Take the records out, so that their memory is free for files. */
+    /**
+     * Returns the records by day, which is null without a timestamp. Remove them as they are written, to free their
+     * memory.
+     */
     NavigableMap<Integer, Deque<Entry>> byDay() {
         return byDay;
     }

@@ -5,7 +5,10 @@ import ch.qos.logback.classic.Logger;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 
-/** Iceberg logs a stack trace for each retry. The worker reports failures itself, in one line. */
+/**
+ * Turns off the logs of Iceberg, Parquet and Hadoop in a table worker. Iceberg logs a stack trace for each retry, and
+ * the worker reports failures itself in one line.
+ */
 final class LibraryLogs {
     private LibraryLogs() {}
 

@@ -24,7 +24,10 @@ import org.apache.iceberg.data.GenericRecord;
 import org.apache.iceberg.types.Types;
 import org.apache.iceberg.util.DateTimeUtil;
 
-/** Turns the records of one round into files, and adds the columns that they need. A row is whole before it is written. */
+/**
+ * Decodes the records of one Iceberg commit into rows, writes them to Parquet files, and adds the columns that they
+ * need. A row is complete before it is written.
+ */
 final class RoundWriter {
     /** Each column costs memory in every open file. */
     static final int COLUMNS_MAX = 3_000;
@@ -35,7 +38,7 @@ final class RoundWriter {
     private final ValueDecoding decoding;
     private final Instant now;
 
-    /** For the table's present schema. Empty for a shape that would add too many columns. */
+    /** The mappings for the table's current schema. Empty for a type that would add too many columns. */
     private final IdentityHashMap<ValueShape.Struct, Optional<ColumnMapping>> mappings = new IdentityHashMap<>();
 
     private GenericRecord emptyRow;
@@ -65,7 +68,7 @@ final class RoundWriter {
                 .asStructType());
     }
 
-    /** Empties the round. */
+    /** Writes and removes all buffered records, and returns the files. */
     List<DataFile> write(HeldRound round) throws IOException {
         decoding.beginRound();
         List<DataFile> files = new ArrayList<>();

@@ -2,7 +2,7 @@ package io.lograft.table;
 
 import io.lograft.cli.Main;
 
-/** The command line with the worker for tables. The launchers choose this class for {@code table run}. */
+/** The CLI's entry point with the Iceberg table worker included. The launchers use it for {@code table run}. */
 public final class TableMain {
     private TableMain() {}
 

@@ -5,9 +5,9 @@ import io.lograft.table.commit.ReadMark;
 import java.util.Map;
 
 /**
- * What a table's thread tells the worker.
+ * The status and committed offsets that an Iceberg table's task reports to its worker.
  *
- * @param marks those that the table has; empty if they are unknown, or of another topic
+ * @param marks the table's offsets; empty if they are unknown, or belong to another topic
  */
 record TableReport(TableNote note, Map<Integer, ReadMark> marks) {
     TableReport in(TableNote.State state, String reason) {

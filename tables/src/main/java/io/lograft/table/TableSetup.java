@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * What the tables of a worker share.
+ * The options, clients, file store and memory budget that all Iceberg tables of a worker share.
  *
  * @param warnings takes lines for the person who runs the worker, from any thread
  */
@@ -41,7 +41,7 @@ record TableSetup(
         Consumer<String> warnings)
         implements AutoCloseable {
 
-    /** Throws for whatever is wrong with the options. */
+    /** Creates the context, and throws if an option is invalid. */
     static TableSetup of(TableJob job, CliContext context, Lograft cluster) throws IOException {
         LakeStore store = storeOf(job);
         Map<String, String> catalogConfig = job.catalogConfig().isPresent()

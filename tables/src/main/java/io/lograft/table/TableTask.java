@@ -29,20 +29,23 @@ import org.apache.iceberg.DataFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the rounds of one table, on a thread of its own. Other threads may only stop it, and read its volatile fields. */
+/**
+ * Writes one topic to its Iceberg table on a dedicated thread, in rounds of read, write and commit. Other threads may
+ * only stop it, and read its volatile fields.
+ */
 final class TableTask implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(TableTask.class);
     private static final Duration POLL = Duration.ofMillis(100);
 
-    /** How long a broker gets to say that a partition has lost records. It says nothing if all is well. */
+    /** How long to wait for a broker to report log truncation. It sends nothing if there is none. */
     private static final Duration VERDICT_WAIT = Duration.ofSeconds(3);
 
     private static final Duration PAUSE_MAX = Duration.ofSeconds(16);
 
-    /** With {@code --until-end}, a failure that has come so often in a row is final. The pauses between add up to 15 s. */
+    /** With {@code --until-end}, this many consecutive failures are fatal. The backoffs between them add up to 15 s. */
     private static final int FAILURES_MAX = 5;
 
-    /** So that a worker that is restarted often still does its upkeep. */
+    /** The first maintenance comes early, so that a worker that restarts often still performs it. */
     private static final Duration FIRST_UPKEEP = Duration.ofMinutes(5);
 
     private final TableSetup setup;
@@ -59,18 +62,22 @@ final class TableTask implements Runnable {
     private volatile long backlogLeft;
     private volatile boolean isAtEnd;
 
-    /** Where the round began. Only the next round shows whether a commit has lasted. */
+    /** The positions at which the round began. Only the next round shows whether a commit has lasted. */
     private Map<Integer, ReadMark> proven;
 
     private long upkeepDueNs;
     private int failureCount;
 
-    /** A failure stays the table's reason until a round gets through. */
+    /** The last failure, which stays in the table's status until a round succeeds. */
     private String failure = "";
 
     private String upkeepFailure = "";
 
-    /** @param core outlives the task, which ends when the topic moves to another worker */
+    /**
+     * Creates the task of one topic.
+     *
+     * @param core outlives the task, which ends when the topic moves to another worker
+     */
     TableTask(TableSetup setup, String topic, CommitCore core) {
         this.setup = setup;
         this.job = setup.job();
@@ -275,7 +282,7 @@ final class TableTask implements Runnable {
         var unused = stop.await(pauseMs, TimeUnit.MILLISECONDS);
     }
 
-    /** Names what holds a running round back, or else that all is well. */
+    /** Reports why the round is blocked, or else that the table is running. */
     private void tellObstacle(TopicFacts facts) {
         Optional.of(failure)
                 .filter(reason -> !reason.isEmpty())

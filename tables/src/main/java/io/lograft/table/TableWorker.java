@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Runs a task for each topic that the group gives this worker, and publishes their reports. Owned by: the command's thread. */
+/**
+ * The main loop of {@code lograft table run}, which writes topics to Iceberg tables. It runs a task for each topic that
+ * the group assigns to this worker, and publishes their status. Owned by: the command's thread.
+ */
 final class TableWorker {
     private static final Duration TURN = Duration.ofMillis(100);
 
@@ -84,7 +87,7 @@ final class TableWorker {
         return isSignalled || job.isUntilEnd();
     }
 
-    /** A task that has died by itself stays, with its reason. */
+    /** Starts and stops tasks to match the assignment. A task that has failed is kept, with its reason. */
     private void follow(Set<String> assigned) {
         running.forEach((topic, one) -> {
             if (!assigned.contains(topic)) {
@@ -106,7 +109,9 @@ final class TableWorker {
                         Thread.ofPlatform().daemon().name("table " + topic).start(task)));
     }
 
-    /** A rebalance may have to wait for the session of a killed worker. */
+    /**
+     * Publishes the final reports. That may need a rebalance, which waits for the session timeout of a killed worker.
+     */
     private void publishLastReports() {
         Duration patience = isSignalled ? Duration.ofSeconds(2) : WorkerGroup.SESSION.plusSeconds(5);
         long startNs = System.nanoTime();

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Describes one topic, and reads its committed records. Owned by: the table's thread. */
+/** Reads the metadata and the committed records of an Iceberg table's source topic. Owned by: the table's thread. */
 final class TopicSource implements AutoCloseable {
     /**
      * A consumer that is given any memory ends a poll after a few megabytes of decompressed batches. Otherwise only the
@@ -96,7 +96,7 @@ final class TopicSource implements AutoCloseable {
                 logs);
     }
 
-    /** Empty if the topic does not exist. */
+    /** Returns the topic's cluster id and topic id, or empty if it does not exist. */
     Optional<TopicOrigin> origin() {
         try {
             return Optional.of(describe().origin());
@@ -130,7 +130,7 @@ final class TopicSource implements AutoCloseable {
         return consumer.poll(timeout);
     }
 
-    /** These also pass the markers of transactions, and aborted records. */
+    /** Returns the consumer's positions, which also advance past transaction markers and aborted records. */
     Map<Integer, ReadMark> marks() {
         Map<Integer, ReadMark> marks = new HashMap<>();
         consumer.positions()

@@ -13,7 +13,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
-/** Gives each topic to one worker, because a table has one writer. A topic moves only to even out their numbers. Pure. */
+/**
+ * Assigns all partitions of a topic to one table worker, because an Iceberg table has one writer. A topic moves only to
+ * balance the workers' topic counts. Pure.
+ */
 final class WholeTopicAssignor implements Assignor {
     @Override
     public String name() {

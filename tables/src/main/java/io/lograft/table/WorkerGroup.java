@@ -20,8 +20,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A worker's membership in its group. It reads no records. The group's offsets are copies of the tables' positions, for
- * the sake of the lag, and are never read back as positions. Owned by: the command's thread.
+ * A table worker's membership in the consumer group that distributes topics among workers. It reads no records. It
+ * commits copies of the tables' positions so that the group shows their lag, but never resumes from them. Owned by: the
+ * command's thread.
  */
 final class WorkerGroup implements AutoCloseable {
     /** How long the topics of a killed worker stay unwritten. */
@@ -61,7 +62,7 @@ final class WorkerGroup implements AutoCloseable {
         return member.assignment().stream().map(TopicPartition::topic).collect(Collectors.toSet());
     }
 
-    /** Returns true if the group has this report. Otherwise call it again. */
+    /** Commits the report to the group. Returns false if it is not stored yet, and the call must be repeated. */
     boolean publish(String topic, TableReport report) {
         if (!report.equals(published.get(topic)) && System.nanoTime() - retryAtNs >= 0) {
             try {

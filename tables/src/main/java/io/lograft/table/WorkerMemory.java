@@ -3,7 +3,7 @@ package io.lograft.table;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Shares the heap among the tables of a worker, so that it suffices for any backlog. Thread-safe. */
+/** Divides a worker's heap among its Iceberg tables, so that no backlog can exhaust it. Thread-safe. */
 final class WorkerMemory {
     private static final long ROUND_BYTES_MAX = 256 << 20;
 
@@ -27,12 +27,15 @@ final class WorkerMemory {
         return prefetchBytes;
     }
 
-    /** Counts records that a round holds. A negative number gives them back. */
+    /** Accounts for buffered records. A negative number releases memory. */
     void hold(long bytes) {
         recordBytes.addAndGet(bytes);
     }
 
-    /** Whether a round that holds so much must end. It may use more than its share while the others leave room. */
+    /**
+     * Returns true if a round with this many buffered bytes must end. It may exceed its share while other tables leave
+     * room.
+     */
     boolean isFull(long roundBytes) {
         return roundBytes >= ROUND_BYTES_MAX || (roundBytes >= shareBytes && recordBytes.get() >= recordBytesMax);
     }

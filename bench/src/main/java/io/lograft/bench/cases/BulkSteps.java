@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
-/** The cases that write or read at full speed. */
+/** The benchmark cases that produce or consume at full speed. */
 final class BulkSteps {
     static final int PARTITIONS = 6;
     static final BrokerSetup RETAINING =
@@ -41,7 +41,10 @@ final class BulkSteps {
                 trial.options().time(2.5)));
     }
 
-    /** Kafka's client fills the topic for all contenders. One group reads it three times, so that a round lasts. */
+    /**
+     * Measures consume throughput. Kafka's client fills the topic for all systems. A single group reads it three times,
+     * so that a round lasts long enough.
+     */
     static void read(BenchTrial trial, int groups) throws Exception {
         int count = trial.options().scaled(trial.options().number("RECORDS", 500_000));
         String topic = trial.sharedTopic(PARTITIONS, Map.of(), name -> {
@@ -87,7 +90,7 @@ final class BulkSteps {
                 "disk of all brokers, MiB", Workbench.sizeMib(trial.brokers().directory()));
     }
 
-    /** Many connections each keep 2 MiB unanswered, while a probe writes and reads a few small records. */
+    /** Measures a light probe's latency while many connections each keep 2 MiB in flight. */
     static void overload(BenchTrial trial, int connections) throws Exception {
         String topic = trial.newTopic(PARTITIONS, Map.of());
         List<Producer> producers = new ArrayList<>();

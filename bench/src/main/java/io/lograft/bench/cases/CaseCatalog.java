@@ -14,7 +14,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** All cases, by subject. {@code make bench-SUBJECT} runs those of one subject, and {@code make bench} the default ones. */
+/**
+ * Lists all benchmark cases by subject. {@code make bench-SUBJECT} runs those of one subject, and {@code make bench}
+ * the default ones.
+ */
 public record CaseCatalog(BenchOptions options) {
     public static final String DEFAULT = "default";
 
@@ -125,13 +128,16 @@ public record CaseCatalog(BenchOptions options) {
         return subjects.get(subject).get();
     }
 
-    /** The shares add up to 24 minutes, and the clusters take one to start. A killed broker comes back cold, so that case is the last of its cluster. */
+    /**
+     * Returns the default cases. Their time budgets add up to 24 minutes, plus one to start the clusters. A killed
+     * broker comes back cold, so that case is the last on its cluster.
+     */
     private List<BenchCase> defaults() {
         List<BenchCase> cases = new ArrayList<>(bulk());
         cases.add(keyed("keyed", THREE, 1_000, 100).within(150));
         cases.addAll(rates());
         cases.add(event("kill-leader").within(120));
-        // The cloud has new brokers, so most of this share is for their compilers.
+        // The cloud setup starts new brokers, so most of this budget is JIT warm-up.
         cases.add(keyed("cloud", CLOUD, 1_000, 100).within(290));
         cases.add(BenchCase.of("slow disk", CLOUD, FaultSteps::slowDisk)
                 .warmedIfCold(FaultSteps::warmUp)
@@ -156,7 +162,10 @@ public record CaseCatalog(BenchOptions options) {
         return BenchCase.of("write " + name, THREE, trial -> BulkSteps.write(trial, payload, codec));
     }
 
-    /** Each system goes on until it cannot keep up. The later steps have small shares, as few systems get that far. */
+    /**
+     * Returns cases at rising rates, which each system runs until it cannot keep up. Later ones have small time
+     * budgets, because few systems get that far.
+     */
     private List<BenchCase> rates() {
         List<BenchCase> steps = new ArrayList<>();
         for (int rate : options.numbers("RATES", "5000 25000 50000 75000 100000 150000 200000 300000")) {

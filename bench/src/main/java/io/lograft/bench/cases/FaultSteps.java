@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The cases in which a broker fails under a steady load. Each fails if a record is lost. */
+/** The benchmark cases in which a broker fails under a steady load. Each fails if a record is lost. */
 final class FaultSteps {
     static final String EVENTS = "kill-leader kill-controller pause-leader stop-leader stop-controller rolling-restart";
     static final Duration PATIENCE = Duration.ofSeconds(60);

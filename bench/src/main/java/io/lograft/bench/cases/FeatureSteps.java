@@ -19,7 +19,7 @@ import org.HdrHistogram.Histogram;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/** The cases for groups, queues, transactions and mirrors. */
+/** The benchmark cases for consumer group joins, queues, transactions and mirrors. */
 final class FeatureSteps {
     private FeatureSteps() {}
 

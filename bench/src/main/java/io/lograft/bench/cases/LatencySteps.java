@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The cases that write at a fixed rate to a healthy cluster. */
+/** The benchmark cases that measure latency at a fixed produce rate on a healthy cluster. */
 final class LatencySteps {
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
@@ -29,7 +29,10 @@ final class LatencySteps {
         steady(trial, load, trial.options().number("WINDOW", 6));
     }
 
-    /** Counts vary much less than times do, so they show what a change of design gains. */
+    /**
+     * Counts context switches, I/O calls and fsyncs for each batch. Counts vary much less than times, so they show what
+     * a design change gains.
+     */
     static void counts(BenchTrial trial, int partitions) throws Exception {
         String topic = trial.sharedTopic(partitions, Map.of(), name -> {});
         int rate = trial.options().number("RATE", 2_000);

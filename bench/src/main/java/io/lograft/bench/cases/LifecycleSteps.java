@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** The cases that start and restart brokers. */
+/** The benchmark cases that time broker starts and restarts, and measure idle resource use. */
 final class LifecycleSteps {
     private LifecycleSteps() {}
 
@@ -48,7 +48,10 @@ final class LifecycleSteps {
         trial.time("all leaders answer after kill -9", brokers::repair);
     }
 
-    /** Kafka's controller takes at most 10,000 records at once, so the partitions are in ten topics. */
+    /**
+     * Measures a cluster with many partitions. They are in ten topics, because Kafka's controller accepts at most
+     * 10,000 records at once.
+     */
     static void many(BenchTrial trial) throws Exception {
         BrokerSet brokers = trial.brokers();
         int partitions = trial.options().scaled(trial.options().number("PARTITIONS", 10_000));

@@ -25,7 +25,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
-/** The cases in which another program does the measuring. */
+/**
+ * The benchmark cases that run an external program to measure: the Python and Node.js clients, compaction, the web
+ * console and a profiler.
+ */
 final class ProgramSteps {
     private static final String PROFILER = "tools.profiler:async-profiler:4.6";
     private static final List<String> PAGES = List.of(
@@ -40,7 +43,10 @@ final class ProgramSteps {
 
     private ProgramSteps() {}
 
-    /** A client's own CPU time for a written record: the packages, beside confluent-kafka and KafkaJS. */
+    /**
+     * Measures the client CPU time for each produced record, of Lograft's Python and Node.js packages against
+     * confluent-kafka and KafkaJS.
+     */
     static void clients(BenchTrial trial) throws Exception {
         Workbench workbench = trial.workbench();
         String python =

@@ -17,7 +17,9 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 
-/** The case in which {@code lograft table run} writes a backlog to an Iceberg table, with its usual heap. */
+/**
+ * The benchmark case in which {@code lograft table run} writes a backlog to an Iceberg table, with its default heap.
+ */
 final class TableSteps {
     private static final Pattern HEAP_AFTER_COLLECTION = Pattern.compile("->(\\d+)M");
     private static final String SCHEMA = """

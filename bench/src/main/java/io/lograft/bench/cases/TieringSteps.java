@@ -19,7 +19,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Compares a tiered topic with a local one, on three brokers of its own. The store is S3Proxy on loopback. */
+/**
+ * The benchmark case that compares a tiered topic with a local one, on three dedicated brokers. The object store is
+ * S3Proxy on loopback.
+ */
 final class TieringSteps {
     private TieringSteps() {}
 

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The cases for the CPU time of schema validation. Each record has 100 bytes. */
+/** The benchmark cases that measure the brokers' CPU time for schema validation. Each record has 100 bytes. */
 final class ValidationSteps {
     private static final String VALIDATION = "value.schema.validation";
     private static final int BATCH_RECORDS = 100;
@@ -95,7 +95,7 @@ final class ValidationSteps {
         }
     }
 
-    /** Eight batches are on their way at a time, however many topics there are. */
+    /** Writes batches to the topics in turn, with eight in flight however many topics there are. */
     private static void writeInTurn(Producer producer, List<ProducerRecord> records, int batches) {
         List<CompletableFuture<?>> sent = new ArrayList<>();
         for (int batch = 1; batch <= batches; batch++) {

@@ -1,2 +1,2 @@
-/** What is measured. {@code CaseCatalog} names the cases, and the other classes have their steps. */
+/** The benchmark cases. {@code CaseCatalog} lists them, and the other classes implement their steps. */
 package io.lograft.bench.cases;

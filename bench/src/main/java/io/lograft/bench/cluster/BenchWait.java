@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 
-/** Waits for a condition, up to a limit. */
+/** Polls for a condition in a benchmark, and fails after a timeout. */
 public final class BenchWait {
     private static final Duration LIMIT = Duration.ofMinutes(10);
 
@@ -22,7 +22,7 @@ public final class BenchWait {
             } catch (ExecutionException e) {
                 last = e;
             }
-            // Long waits ask less often, so that the questions do not slow down what is waited for.
+            // Long waits poll less often, so that the requests do not slow down the awaited work.
             Thread.sleep(Duration.ofNanos(Math.clamp((System.nanoTime() - startNs) / 50, 20_000_000, 1_000_000_000)));
         }
         throw new IllegalStateException("after " + LIMIT.toMinutes() + " minutes it is not true that " + what, last);

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
-/** The processes of one cluster on loopback. Brokers have the ids 1 to N. A subclass knows one system's commands. */
+/**
+ * Starts, stops and injects faults into the broker processes of one benchmark cluster, on loopback. Brokers have the
+ * ids 1 to N. Subclasses supply Kafka's or Lograft's configuration and commands.
+ */
 public abstract class BrokerSet implements Closeable {
     static final String HOST = "127.0.0.1";
     private static final Duration LINK_DELAY = Duration.ofMillis(1);

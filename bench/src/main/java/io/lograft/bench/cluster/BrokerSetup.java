@@ -3,7 +3,8 @@ package io.lograft.bench.cluster;
 import java.util.Map;
 
 /**
- * The cluster that a case needs. Cases that follow each other with equal shapes share their brokers, which stay warm.
+ * Describes the cluster that a benchmark case needs. Consecutive cases with equal descriptions share their brokers,
+ * which stay warm.
  *
  * @param settings for Lograft's brokers
  */

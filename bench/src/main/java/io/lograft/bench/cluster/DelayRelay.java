@@ -13,8 +13,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Forwards the connections to one port to another, with a delay in each direction. Unlike the kernel's netem, it needs
- * no root and no module.
+ * A TCP proxy that delays each direction, to simulate network latency in benchmarks. Unlike the kernel's netem, it
+ * needs neither root nor a kernel module.
  */
 final class DelayRelay implements Closeable {
     private static final int CHUNKS_MAX = 256;

@@ -6,7 +6,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Apache Kafka, with the settings and JVM options of its own distribution. Each node is broker and controller. */
+/**
+ * A benchmark cluster of Apache Kafka, with its distribution's default settings and JVM options. Each node is both
+ * broker and controller.
+ */
 public final class KafkaBrokerSet extends BrokerSet {
     private static final String CLUSTER_ID = "MkU3OEVBNTcwNTJENDM2Qg";
 

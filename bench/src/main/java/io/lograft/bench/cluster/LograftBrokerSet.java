@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Lograft as {@code bin/lograft broker start} runs it. The brokers also take settings from the environment. */
+/**
+ * A benchmark cluster of Lograft, started with {@code bin/lograft broker start}. The brokers also take settings from
+ * the environment.
+ */
 public final class LograftBrokerSet extends BrokerSet {
     public LograftBrokerSet(Workbench workbench, BrokerSetup shape) throws IOException {
         super(workbench, shape, "lograft");

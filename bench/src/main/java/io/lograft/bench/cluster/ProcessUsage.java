@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What some processes have used so far, as {@code /proc} tells it.
+ * The CPU time of a set of processes, read from {@code /proc} for benchmarks. Static methods read their memory and I/O
+ * counters.
  *
  * @param workMicros the CPU time without that of the JIT compilers
  */
@@ -32,7 +33,10 @@ public record ProcessUsage(long workMicros, long compilerMicros) {
         return new ProcessUsage(all - compilers, compilers);
     }
 
-    /** An idle compiler thread may end, and its time then looks like work. That is undone as far as it shows. */
+    /**
+     * Returns the usage since an earlier reading. The time of a compiler thread that has exited looks like work, and is
+     * subtracted as far as it can be detected.
+     */
     public ProcessUsage since(ProcessUsage earlier) {
         long compilers = compilerMicros - earlier.compilerMicros;
         return new ProcessUsage(workMicros - earlier.workMicros + Math.min(0, compilers), Math.max(0, compilers));

@@ -14,7 +14,10 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 
-/** Creates, watches and deletes the topics of a cluster. It speaks Kafka's protocol, which both systems understand. */
+/**
+ * Creates, inspects and deletes the topics of a benchmark cluster. It uses Kafka's admin client, which works with both
+ * Kafka and Lograft.
+ */
 public final class TopicKeeper implements Closeable {
     private final Admin admin;
     private final BrokerSetup shape;
@@ -34,7 +37,7 @@ public final class TopicKeeper implements Closeable {
         return Set.copyOf(names);
     }
 
-    /** Returns when the leader of each partition answers. */
+    /** Creates a topic, and waits until each partition's leader responds. */
     public void create(String name, int partitions, Map<String, String> settings) throws Exception {
         Map<String, String> all = new HashMap<>(settings);
         all.put("min.insync.replicas", String.valueOf(Math.min(2, shape.replicas())));
@@ -73,7 +76,7 @@ public final class TopicKeeper implements Closeable {
         return admin.describeMetadataQuorum().quorumInfo().get().leaderId();
     }
 
-    /** Returns when all brokers are registered, all replicas are in sync, and all leaders answer. */
+    /** Waits until all brokers are registered, all replicas are in sync, and all leaders respond. */
     public void awaitWhole() throws Exception {
         BenchWait.await(
                 "all brokers are registered",

@@ -16,8 +16,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
 /**
- * Owns the directories, ports and processes of a run. Closing it kills the processes and deletes their data. Their
- * logs stay. Any thread may use it.
+ * Owns the directories, ports and processes of a benchmark run. Closing it kills the processes and deletes their data,
+ * but keeps their logs. Thread-safe.
  */
 public final class Workbench implements AutoCloseable {
     private static final Duration COMMAND_TIME_MAX = Duration.ofMinutes(15);

@@ -1,2 +1,5 @@
-/** The processes of the brokers of both systems, with simulated disks and links. {@code Workbench} ends them all. */
+/**
+ * Runs the Kafka and Lograft broker processes of the benchmark, with simulated disks and network links.
+ * {@code Workbench} terminates them all.
+ */
 package io.lograft.bench.cluster;

@@ -3,7 +3,10 @@ package io.lograft.bench.load;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
 
-/** The values that all clients write: orders in JSON, which compress as text does. No batch has one of them twice. */
+/**
+ * The record values that benchmarks produce: JSON orders, which compress like text. No batch contains the same one
+ * twice.
+ */
 public final class BenchPayload {
     private static final int TOTAL_BYTES = 4 << 20;
 
@@ -37,7 +40,7 @@ public final class BenchPayload {
         return new BenchPayload(values);
     }
 
-    /** The caller must not change it. */
+    /** Returns the value for a record number. The caller must not modify it. */
     public byte[] value(long number) {
         return values[(int) (number % values.length)];
     }

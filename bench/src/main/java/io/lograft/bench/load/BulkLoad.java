@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
-/** Writes and reads as fast as the system allows. */
+/** A benchmark workload that produces or consumes as fast as the cluster allows. */
 public final class BulkLoad {
     private BulkLoad() {}
 

@@ -19,7 +19,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** Kafka's Java client, for the brokers of either system. */
+/** Drives benchmark load through Kafka's Java client, against Kafka or Lograft brokers. */
 public final class KafkaLoadDriver implements LoadDriver {
     private final String addresses;
 

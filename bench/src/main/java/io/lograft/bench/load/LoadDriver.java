@@ -6,7 +6,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 
-/** One client library, connected to one cluster. All writers are idempotent, and wait for all in-sync replicas. */
+/**
+ * The benchmark's common interface to a client library, connected to one cluster. All its producers are idempotent, and
+ * use acks=all.
+ */
 public interface LoadDriver extends Closeable {
     Duration POLL = Duration.ofMillis(100);
 
@@ -24,7 +27,7 @@ public interface LoadDriver extends Closeable {
         }
     }
 
-    /** Closing it gives up the records that are not acknowledged yet. */
+    /** A producer for one topic. Closing it abandons unacknowledged records. */
     interface Writer extends Closeable {
         /** Blocks while the buffer is full. {@code done} gets the failure, or null. */
         void send(byte[] key, byte[] value, Consumer<Throwable> done);
@@ -38,7 +41,7 @@ public interface LoadDriver extends Closeable {
         }
     }
 
-    /** One thread at a time may use it. */
+    /** A consumer. Only one thread at a time may use it. */
     interface Reader extends Closeable {
         /** Waits briefly for records, and hands over their values. */
         void poll(Consumer<byte[]> values);

@@ -14,8 +14,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 
 /**
- * Writes keyed records at a fixed rate and reads them back, on two threads of its own, until it is closed. A record's
- * latency runs from when it was due until the reader has it, so a stall shows in every record that waited behind it.
+ * A benchmark workload that produces keyed records at a fixed rate and consumes them, on two threads, until it is
+ * closed. Latency runs from a record's scheduled time until it is consumed, so a stall shows in every record that
+ * waited behind it.
  */
 public final class PacedLoad implements Closeable {
     private static final int KEYS = 65_536;
@@ -35,10 +36,10 @@ public final class PacedLoad implements Closeable {
     private volatile Window window = new Window();
     private volatile boolean isClosed;
 
-    /** What is written, and how many records a second. */
+    /** The rate in records per second, the payload and the batching. */
     public record Pace(int rate, BenchPayload payload, LoadDriver.Batching batching) {}
 
-    /** What goes on while latencies are measured. */
+    /** The action that runs while latencies are measured. */
     public interface Phase {
         void run() throws Exception;
     }
@@ -81,7 +82,7 @@ public final class PacedLoad implements Closeable {
         threads.forEach(Thread::start);
     }
 
-    /** Measures the records that are due during the phase, and waits at most {@code patience} for the last of them. */
+    /** Measures the records that are due during the phase, and waits for the last of them up to the timeout. */
     public Latencies measure(Phase phase, Duration patience) throws Exception {
         Window current = new Window();
         // If the reader saw the window only after its first record, that record would count as lost.

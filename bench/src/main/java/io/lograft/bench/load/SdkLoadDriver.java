@@ -19,7 +19,10 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
-/** Lograft's Java SDK. As with Kafka's client, a writer's partitions linger together, and readers copy each value. */
+/**
+ * Drives benchmark load through Lograft's Java SDK. As with Kafka's client, a producer's partitions linger together,
+ * and consumers copy each value.
+ */
 public final class SdkLoadDriver implements LoadDriver {
     private static final ConsumerOptions FROM_START =
             ConsumerOptions.builder().offsetReset(OffsetReset.EARLIEST).build();

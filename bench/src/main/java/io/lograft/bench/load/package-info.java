@@ -1,2 +1,2 @@
-/** The clients, each behind a {@code LoadDriver}, and the loads that are the same for all of them. */
+/** The benchmark's client libraries, each behind a {@code LoadDriver}, and the workloads that run on all of them. */
 package io.lograft.bench.load;

@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** A figure of the README's plot. The list is fixed beforehand, so the results do not choose what is shown. */
+/**
+ * One benchmark metric shown in the README's plot. The list is fixed in advance, so the results cannot influence what
+ * is shown.
+ */
 record BenchHeadline(String text, String caseName, String figure) {
     static final List<BenchHeadline> ALL = List.of(
             new BenchHeadline("writing", "write 1 KiB", BenchSample.RATE),

@@ -7,14 +7,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Answers questions about the samples of a run. Cases and figures keep the order in which they were measured. */
+/**
+ * Queries and aggregates the samples of a benchmark run. Cases and metrics keep the order in which they were measured.
+ */
 public record BenchResults(List<BenchSample> samples) {
     /** A JVM counts as warm if its compilers take less than this share of the CPU time. */
     public static final double QUIET_SHARE = 0.05;
 
     private static final Set<String> MARKS = Set.of(BenchSample.BEHIND, BenchSample.COMPILING, BenchSample.FAILED);
 
-    /** The names of the cases that begin so. */
+    /** Returns the names of the cases with this prefix. */
     public List<String> cases(String prefix) {
         return samples.stream()
                 .map(BenchSample::caseName)
@@ -38,7 +40,7 @@ public record BenchResults(List<BenchSample> samples) {
                 .isPresent();
     }
 
-    /** The samples, in which each case that was measured again has only its later results, and keeps its place. */
+    /** Merges in later samples. A case that was measured again keeps its position, with only its later results. */
     public List<BenchSample> updatedBy(List<BenchSample> later) {
         Map<String, List<BenchSample>> byCase = byCase(samples);
         byCase.putAll(byCase(later));

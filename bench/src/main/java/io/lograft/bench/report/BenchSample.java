@@ -2,7 +2,7 @@ package io.lograft.bench.report;
 
 import java.util.Locale;
 
-/** One figure of one round, which is one line of a file of results. */
+/** One measured value of one benchmark round, stored as one line of the results file. */
 public record BenchSample(String caseName, String system, int round, String figure, double value) {
     public static final String KAFKA = "Kafka";
     public static final String KAFKA_CLIENT = "Lograft, Kafka's client";

@@ -6,7 +6,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Writes the results of the default run between the markers of the manual and the README, and draws their plots. */
+/**
+ * Writes the default benchmark's result tables into the manual and the README, between their markers, and draws the
+ * plots.
+ */
 public final class ManualPages {
     /** The samples from which the published figures were made. */
     public static final String RESULTS = "bench/results.tsv";

@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.DoubleStream;
 
-/** What the rounds of one figure come to. */
+/** The median, minimum and maximum of one benchmark metric over its rounds. */
 public record MedianRange(double median, double min, double max, int rounds) {
     static Optional<MedianRange> of(double... values) {
         double[] sorted = DoubleStream.of(values).sorted().toArray();
@@ -15,7 +15,7 @@ public record MedianRange(double median, double min, double max, int rounds) {
                         (sorted[(count - 1) / 2] + sorted[count / 2]) / 2, sorted[0], sorted[count - 1], count));
     }
 
-    /** Gives about three digits. */
+    /** Formats a value with about three significant digits. */
     public static String format(double value) {
         return String.format(
                 Locale.ROOT, value >= 99.95 || value == 0 ? "%,.0f" : value >= 9.995 ? "%.1f" : "%.2f", value);

@@ -6,7 +6,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 
-/** The raw results of a run. Each round is appended when it ends, so a run that is cut short keeps what it has. */
+/**
+ * The tab-separated file of a benchmark run's raw samples. Each round is appended when it ends, so an interrupted run
+ * keeps its results.
+ */
 public record ResultFile(Path path) {
     public void append(List<BenchSample> samples) throws IOException {
         Files.write(

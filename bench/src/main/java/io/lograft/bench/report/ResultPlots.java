@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 
-/** Draws results as SVG, on white so that the plots are readable on a dark page too. */
+/** Draws benchmark results as SVG plots, on a white background so that they are readable on a dark page too. */
 final class ResultPlots {
     private static final List<String> COLORS = List.of("#6b7280", "#56b4e9", "#0b5cad");
     private static final int WIDTH = 760;

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes results as Markdown. The best median of each row is bold, whichever system has it. */
+/** Formats benchmark results as Markdown tables. The best median of each row is bold, whichever system has it. */
 public final class ResultTables {
     static final List<String> SYSTEMS = List.of(BenchSample.KAFKA, BenchSample.KAFKA_CLIENT, BenchSample.SDK);
 
@@ -63,7 +63,7 @@ public final class ResultTables {
                 + (results.hasFailed(caseName, system) ? " " + FAILED : "");
     }
 
-    /** A system that fell behind wins nothing. */
+    /** Returns whether this system has the best median. Systems that fell behind are excluded. */
     private static boolean isBest(BenchResults results, String caseName, String system, String figure) {
         double sign = BenchSample.isRate(figure) ? 1 : -1;
         double own = results.of(caseName, system, figure).orElseThrow().median();

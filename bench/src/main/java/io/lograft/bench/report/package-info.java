@@ -1,2 +1,5 @@
-/** Results, and the tables and plots that are made of them. Only {@code ResultFile} and {@code ManualPages} use files. */
+/**
+ * Benchmark results, and the tables and plots generated from them. Only {@code ResultFile} and {@code ManualPages} use
+ * files.
+ */
 package io.lograft.bench.report;

@@ -4,10 +4,10 @@ import io.lograft.bench.cluster.BrokerSetup;
 import java.util.List;
 
 /**
- * One thing that is measured, round after round, for each contender in turn.
+ * One benchmark scenario, which is measured in several rounds for each system in turn.
  *
- * @param seconds its share of the default run's time
- * @param after the cases that a contender must have kept up with to take part in this one
+ * @param seconds its share of the default run's time budget
+ * @param after the cases that a system must have kept up with to take part in this one
  */
 public record BenchCase(
         String name,

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The variables of the environment that choose and size the cases. An empty variable counts as not set. */
+/** The environment variables that select and size the benchmark cases. An empty variable counts as unset. */
 public record BenchOptions(Map<String, String> variables) {
     private static final int SMOKE_SCALE_MAX = 10;
     private static final int WARM_UP_SECONDS_MAX = 180;

@@ -23,11 +23,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** One round of a case for one contender. It gives the steps their brokers, client and topics, and takes the figures. */
+/**
+ * One round of a benchmark case for one system. It provides the brokers, client and topics, and collects the
+ * measurements.
+ */
 public final class BenchTrial {
     private static final AtomicInteger NAMES = new AtomicInteger();
 
-    /** The brokers delete a topic's files after they have answered, which must not count for the next trial. */
+    /** Brokers delete a topic's files after they have responded, which must not affect the next trial. */
     private static final Duration DELETION = Duration.ofMillis(600);
 
     private final Workbench workbench;
@@ -91,7 +94,7 @@ public final class BenchTrial {
         return driver;
     }
 
-    /** Kafka's client, whichever the contender has. */
+    /** Returns a driver for Kafka's client, whichever client is being measured. */
     public KafkaLoadDriver kafkaClient() throws Exception {
         return new KafkaLoadDriver(brokers().kafkaAddresses());
     }

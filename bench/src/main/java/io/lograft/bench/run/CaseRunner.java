@@ -22,7 +22,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
-/** Runs cases one after the other, and saves each figure at once. A trial that fails or hangs costs only its own case. */
+/**
+ * Runs benchmark cases in sequence, and saves each measurement at once. A trial that fails or hangs affects only its
+ * own case.
+ */
 public final class CaseRunner {
     /** The default run begins no trial after this time. */
     private static final double BUDGET_SECONDS = 28 * 60;
@@ -47,7 +50,7 @@ public final class CaseRunner {
         this.results = results;
     }
 
-    /** With a budget, each case keeps to its share of the time, and leaves what it does not need to the next. */
+    /** Runs the cases. With a time budget, each keeps to its share, and leaves unused time to the next. */
     public void run(List<BenchCase> cases, boolean withBudget) throws IOException, InterruptedException {
         hasBudget = withBudget;
         double planned = 0;
@@ -172,7 +175,7 @@ public final class CaseRunner {
         return false;
     }
 
-    /** After Ctrl-C the brokers are gone, and the failures that follow are none of theirs. */
+    /** Prints a failure, unless Ctrl-C caused it by killing the brokers. In that case it blocks until the JVM exits. */
     private void report(String text, Throwable failure) throws InterruptedException {
         if (workbench.isClosed()) {
             Thread.currentThread().join();

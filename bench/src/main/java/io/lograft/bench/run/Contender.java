@@ -2,7 +2,10 @@ package io.lograft.bench.run;
 
 import io.lograft.bench.report.BenchSample;
 
-/** A client together with the brokers that it talks to. */
+/**
+ * A combination of client and brokers that the benchmark measures: Kafka, Lograft with Kafka's client, or Lograft with
+ * its SDK.
+ */
 public enum Contender {
     KAFKA("Kafka", BenchSample.KAFKA),
     KAFKA_CLIENT("Lograft", BenchSample.KAFKA_CLIENT),

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The brokers of both systems, for one shape. Each cluster starts when it is first used. */
+/** Holds the benchmark's Kafka and Lograft clusters for one {@code BrokerSetup}. Each starts on first use. */
 final class LiveClusters implements Closeable {
     private final Workbench workbench;
     private final BrokerSetup shape;

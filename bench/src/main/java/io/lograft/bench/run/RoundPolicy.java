@@ -3,7 +3,8 @@ package io.lograft.bench.run;
 import io.lograft.bench.report.BenchResults;
 
 /**
- * Decides how long a case warms up, and how many rounds it gets. Times are seconds since the start of the run.
+ * Decides how long a benchmark case warms up, and how many rounds it gets. Times are seconds since the start of the
+ * run.
  *
  * @param deadline when the case should be over
  */
@@ -19,7 +20,10 @@ record RoundPolicy(int rounds, double deadline) {
         return compilingShare >= BenchResults.QUIET_SHARE && now + (rounds + 1) * roundSeconds <= deadline;
     }
 
-    /** Each case gets one round. A run that is later than {@code graceSeconds} gives it no more. */
+    /**
+     * Returns whether to run another round. The first always runs, and those up to the minimum may exceed the deadline
+     * by {@code graceSeconds}.
+     */
     boolean measuresAgain(int done, double now, double roundSeconds, double graceSeconds) {
         return done == 0 || (done < rounds && now + roundSeconds <= deadline + (done < ROUNDS_MIN ? graceSeconds : 0));
     }

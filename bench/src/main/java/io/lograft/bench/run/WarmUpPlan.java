@@ -1,6 +1,6 @@
 package io.lograft.bench.run;
 
-/** When a case warms up, and with which load. */
+/** Specifies when a benchmark case warms up the JVMs, and with which load. */
 public record WarmUpPlan(When when, BenchCase.Steps steps) {
     public enum When {
         ALWAYS,

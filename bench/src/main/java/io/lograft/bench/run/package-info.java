@@ -1,2 +1,2 @@
-/** Takes each case through its warm-up and its rounds, one system at a time and within the run's time. */
+/** Runs each benchmark case's warm-up and rounds, one system at a time and within the run's time budget. */
 package io.lograft.bench.run;

@@ -26,16 +26,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Starts a broker as a process of its own, and waits until it can be left to itself. */
+/** Starts a broker as a background process, and waits until it is ready or needs other brokers to start. */
 final class BackgroundStart {
     private static final Duration STANDSTILL_MAX = Duration.ofMinutes(2);
     private static final Duration PROGRESS_LOOK = Duration.ofSeconds(5);
     private static final long POLL_MS = 20;
 
-    /** When a command leaves a broker in the background to itself. */
+    /** When the start command returns. */
     enum Return {
         ONCE_READY,
-        /** Kafka's returns at once, so scripts start the brokers of a cluster one after the other. */
+        /**
+         * Also returns when the broker waits for other voters. Kafka's command returns at once, so scripts start a
+         * cluster's brokers one after the other.
+         */
         ONCE_OTHERS_ARE_NEEDED
     }
 
@@ -66,7 +69,7 @@ final class BackgroundStart {
         return await(process, position, STANDSTILL_MAX, arguments.isJson());
     }
 
-    /** A process that listens there would be asked in place of the new broker whether it is ready. */
+    /** Fails if a listener's port is in use, because the readiness probe would then reach the wrong process. */
     private void checkPorts() {
         for (HostPort listener :
                 List.of(config.network().grpc(), config.network().http())) {
@@ -77,7 +80,10 @@ final class BackgroundStart {
         }
     }
 
-    /** As {@link #run}, for a process that was started when the output file ended at this position. The timeout counts from the broker's last progress. */
+    /**
+     * Waits for a started broker, whose output begins at this position of the output file, and returns the exit status.
+     * The timeout counts from the broker's last progress.
+     */
     int await(Process process, long position, Duration timeout, boolean isJson)
             throws IOException, InterruptedException {
         Patience patience = new Patience(timeout);
@@ -125,7 +131,10 @@ final class BackgroundStart {
         }
     }
 
-    /** Only a quorum that is being formed needs all its voters; a restored or an existing one does not. */
+    /**
+     * Describes what the starting broker waits for. Only a new quorum needs all its voters; a restored or existing one
+     * does not.
+     */
     static String news(ReadyProbe.Readiness state, String silentVoters) {
         return state.waits().contains(StartupWait.ALL_VOTERS) && !silentVoters.isEmpty()
                 ? "waiting for " + silentVoters + "; the voters of a new cluster start together"
@@ -156,8 +165,8 @@ final class BackgroundStart {
     }
 
     /**
-     * The other voters of the configuration that take no connections, for a message; empty for none. They are asked at
-     * their gRPC ports, as the Raft ports of all are closed until the quorum forms.
+     * Lists the other configured voters that accept no connections, or returns an empty string. It probes their gRPC
+     * ports, because all Raft ports are closed until the quorum forms.
      */
     static String silentVoters(BrokerConfig config, Predicate<InetSocketAddress> isTaken) {
         return config.metadata().voters().stream()
@@ -169,7 +178,7 @@ final class BackgroundStart {
                 .collect(Collectors.joining(" and "));
     }
 
-    /** The line by which the broker said why it ended, in what it wrote behind a position. */
+    /** Returns the first error line that the broker wrote after this position of its output file. */
     private Optional<String> firstError(long position) throws IOException {
         try (InputStream in = Files.newInputStream(output)) {
             in.skip(position); // to the end where the file is shorter

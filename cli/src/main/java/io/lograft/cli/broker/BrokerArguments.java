@@ -20,7 +20,7 @@ record BrokerArguments(Verb verb, Optional<Path> configFile, List<String> sets, 
     enum Verb {
         START,
         STOP,
-        /** Of either: only to say which version this is. */
+        /** Only prints the version, whether given with start or with stop. */
         VERSION
     }
 

@@ -43,9 +43,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The process of a broker: {@code start} runs one until it is told to stop (SIGTERM, an orderly stop), {@code stop}
- * tells one that was started with the same configuration. Exit status 0 done, 1 failed, 2 wrong usage; a failure is one
- * line on standard error.
+ * The main class of a broker process. {@code start} runs a broker until SIGTERM shuts it down cleanly. {@code stop}
+ * signals the broker that was started with the same configuration.
+ *
+ * <p>The exit status is 0 for success, 1 for failure and 2 for a usage error. A failure prints one line on standard
+ * error.
  */
 public final class BrokerMain {
     private static final Duration STOP_MAX = Duration.ofSeconds(60);
@@ -53,7 +55,7 @@ public final class BrokerMain {
 
     /** Starts a broker, which runs until it is closed. */
     interface NodeFactory {
-        /** Returns once the broker has started; whether it is ready it says on its HTTP port. */
+        /** Returns once the broker has started. It reports readiness separately, on its HTTP port. */
         AutoCloseable start(ConfigReading reading) throws Exception;
     }
 
@@ -73,7 +75,7 @@ public final class BrokerMain {
         becomeBroker(main -> main.run(Arrays.asList(args)));
     }
 
-    /** For a command line that {@code Main} has read. Ends the JVM. */
+    /** Runs a broker command that {@code Main} has parsed, and exits the JVM. */
     static void takeOver(BrokerArguments arguments) {
         becomeBroker(main -> main.reporting(() -> main.runOwn(arguments)));
     }
@@ -87,7 +89,7 @@ public final class BrokerMain {
         Runtime.getRuntime().exit(delivered(out, status, System.err));
     }
 
-    /** The exit status, once all is written that the command has to tell. */
+    /** Flushes the output, and returns the exit status, which is at least 1 if the flush failed. */
     static int delivered(ResultStream out, int status, PrintStream err) {
         try {
             out.deliver();
@@ -98,7 +100,10 @@ public final class BrokerMain {
         }
     }
 
-    /** A broken invariant, a failed disk, a refusal: the process ends at once, its peers take over. */
+    /**
+     * Halts the JVM after a fatal error, such as a broken invariant, a failed disk or a refusal by the cluster. The
+     * other brokers take over.
+     */
     private static void die(Throwable broken) {
         Runtime.getRuntime().halt(lastWords(broken, System.err));
     }
@@ -177,7 +182,9 @@ public final class BrokerMain {
                 : start(arguments, reading, Return.ONCE_READY);
     }
 
-    /** With the file of a Kafka broker. A process in the background is told what was read there. */
+    /**
+     * Starts a broker from Kafka's {@code server.properties}. A background process receives the settings as arguments.
+     */
     private int startKafkas(List<String> args) throws ConfigException, IOException, InterruptedException {
         KafkaServerArguments kafka;
         try {
@@ -190,7 +197,8 @@ public final class BrokerMain {
         KafkaServerFile file = KafkaServerFile.read(kafka.file(), kafka.overrides(), OwnMachine.real());
         ConfigReading reading = ConfigLoader.read(file, environment);
         Map<String, String> read = new TreeMap<>(reading.changes());
-        // The process in the background sees no listener that says PLAINTEXT; this one checks whether that is enough.
+        // The background process does not see the PLAINTEXT listener, so it gets the security mode that this process
+        // derived and checks.
         read.putIfAbsent(
                 SecuritySettingTable.SECURITY_MODE.key(),
                 reading.config().security().mode().word());
@@ -250,13 +258,16 @@ public final class BrokerMain {
         return Stream.concat(reading.notes().stream(), KafkaOptions.notesOfBroker(environment).stream());
     }
 
-    /** Not a field: how a broker logs is settled in {@link #main}, after this class is there. */
+    /**
+     * Returns the logger. It is not a field, because {@link #main} configures logging after this class is initialized.
+     */
     private static Logger log() {
         return LoggerFactory.getLogger(BrokerMain.class);
     }
 
     private int startHere(ConfigReading reading, DirectoryLayout directories) throws IOException, InterruptedException {
-        // Any client may send any codec, and one that failed only then would end the partition's leaders one by one.
+        // Any client may use any codec. A codec that failed only on first use would crash the partition's leaders one
+        // by one.
         Optional<String> unusable = Arrays.stream(Compression.values())
                 .flatMap(codec -> codec.whyUnusable().stream())
                 .findFirst();
@@ -324,7 +335,7 @@ public final class BrokerMain {
         return fail("UNAVAILABLE", "broker " + config.brokerId() + " cannot start: " + why);
     }
 
-    /** Several faults have a line each. */
+    /** Reports an invalid configuration, with one line for each error. */
     private int refuse(ConfigException refused) {
         err.println("error: INVALID_CONFIG: " + refused.getMessage());
         return 1;

@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code broker start}: hands over to the broker's own main class. */
+/** {@code broker start}: starts a broker on this machine, through {@link BrokerMain}. */
 @Command(
         name = "start",
         description = "Start one broker; with no file it is a working single-node cluster with its data in ./data.",

@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code broker stop}: hands over to the broker's own main class. */
+/** {@code broker stop}: stops a broker on this machine, through {@link BrokerMain}. */
 @Command(
         name = "stop",
         description = "Stop the broker that was started with the same configuration.",

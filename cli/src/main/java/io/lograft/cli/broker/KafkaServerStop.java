@@ -9,9 +9,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * {@code kafka-server-stop.sh}: stops all brokers that {@code kafka-server-start.sh} of the same installation has
- * started, as it is told of none by name. They carry a mark in their command line, which {@code bin/lograft} writes
- * there.
+ * {@code kafka-server-stop.sh}: stops all brokers that this installation's {@code kafka-server-start.sh} has started.
+ * It finds them by a marker that {@code bin/lograft} adds to their command line.
  */
 final class KafkaServerStop {
     private static final Duration STOP_MAX = Duration.ofSeconds(60);
@@ -22,7 +21,7 @@ final class KafkaServerStop {
     private final PrintStream err;
 
     /**
-     * Stops nothing yet.
+     * Creates the command.
      *
      * @param home directory of the installation
      */
@@ -32,7 +31,7 @@ final class KafkaServerStop {
         this.err = err;
     }
 
-    /** Returns the exit status once they have stopped. */
+    /** Stops the brokers, waits for them to exit, and returns the exit status. */
     int run(List<String> arguments) throws InterruptedException {
         if (!arguments.isEmpty()) {
             err.println(

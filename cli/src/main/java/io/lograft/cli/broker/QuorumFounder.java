@@ -43,7 +43,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Founds a new metadata quorum in the directory of a stopped broker, for {@code metadata restore} and {@code recover}.
+ * Creates a new single-voter metadata quorum in a stopped broker's directory, from a backup or from the broker's own
+ * metadata. Implements {@code metadata restore} and {@code metadata recover}.
  */
 public final class QuorumFounder {
     private static final int READ_THREADS = 8;
@@ -85,7 +86,10 @@ public final class QuorumFounder {
 
     private QuorumFounder() {}
 
-    /** Throws {@link CliFailure} for a wrong configuration, and while brokers of the cluster run. */
+    /**
+     * Creates the quorum, unless this is a dry run. Throws {@link CliFailure} for an invalid configuration, or if a
+     * broker of the cluster is running.
+     */
     public static Founded found(Request request, Map<String, String> environment) throws IOException {
         BrokerConfig config = configOf(request, environment);
         if (new DirectoryLayout(config).runningProcess().isPresent()) {
@@ -120,7 +124,8 @@ public final class QuorumFounder {
     }
 
     private static void checkSafe(MetadataBackup source) {
-        // A broker that ran on would vouch for its replicas, and lead with them however few records they have.
+        // A broker that kept running would report its replicas as intact, and lead with them however few records they
+        // have.
         for (BrokerImage broker : source.image().brokers().values()) {
             if (ReadyProbe.isTaken(new InetSocketAddress(
                     AddressText.bare(broker.address().host()), broker.address().port()))) {
@@ -135,7 +140,10 @@ public final class QuorumFounder {
         }
     }
 
-    /** Also for metadata without tiered topics, as a topic may have become one since. */
+    /**
+     * Finds the uploads made since the metadata was saved. It runs even without tiered topics, because a topic may have
+     * become tiered since.
+     */
     private static Optional<PointerRecovery> recoverPointers(BrokerConfig config, ClusterImage image) {
         if (config.remote().url().isEmpty() && !PointerRecovery.isNeeded(image)) {
             return Optional.empty();

@@ -24,7 +24,7 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code broker …}: brokers of the cluster, and one broker on this machine. */
+/** {@code broker …}: the CLI commands that administer the cluster's brokers, or start and stop one on this machine. */
 @Command(
         name = "broker",
         description = "Start, stop, list, configure, drain, decommission and replace brokers.",
@@ -143,7 +143,10 @@ public final class BrokerCommand extends NounCommand {
         return table;
     }
 
-    /** A new broker is filled only after a while, or not at all; an operator who adds one wants to know how to do it now. */
+    /**
+     * Prints a hint on rebalancing if a live broker has no replicas, because a new broker is filled only after a delay,
+     * or not at all.
+     */
     static void noteEmptyBrokers(CliContext context, ClusterDescription cluster) {
         List<Integer> live = cluster.brokers().stream()
                 .filter(broker -> !broker.isFenced() && !broker.isDraining() && !broker.isControllerOnly())

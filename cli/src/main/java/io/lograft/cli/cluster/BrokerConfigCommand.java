@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code broker config}. */
+/** {@code broker config}: shows a running broker's settings, or changes dynamic ones. */
 @Command(
         name = "config",
         description = {

@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code broker drain}. */
+/** {@code broker drain}: takes a running broker out of all leaderships and ISRs, and waits until that is done. */
 @Command(
         name = "drain",
         description = {

@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
 
-/** {@code cluster …}: the cluster as a whole. */
+/** {@code cluster …}: the CLI commands that describe, monitor, rebalance, back up and restore the cluster. */
 @Command(
         name = "cluster",
         description = "Describe the cluster, its health, events and load, even out that load, and restore it.",

@@ -13,7 +13,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code cluster events}. */
+/** {@code cluster events}: prints or follows the cluster's recent events, such as leader and ISR changes. */
 @Command(
         name = "events",
         description = {

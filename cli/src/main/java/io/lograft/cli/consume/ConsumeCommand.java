@@ -24,7 +24,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code consume}: values to standard output, a line each. */
+/** {@code consume}: prints the records of topics to standard output, one a line. */
 @Command(
         name = "consume",
         description = "Print the records of a topic, or of several.",
@@ -112,7 +112,7 @@ public final class ConsumeCommand extends ClusterVerb {
     @Mixin
     private DecodeOptions decode;
 
-    /** Where to begin: at one place at most. */
+    /** The mutually exclusive options that select the start offset. */
     static final class Start {
         @Option(names = "--from-beginning", description = "Begin at the oldest record. Default: read only new records.")
         private boolean isFromBeginning;
@@ -130,7 +130,7 @@ public final class ConsumeCommand extends ClusterVerb {
         @Option(names = "--timestamp", paramLabel = "T", description = "Begin at this time: " + PointInTime.FORMS + ".")
         private String timestamp;
 
-        /** Null where nothing was told. */
+        /** Returns the selected start offset, or null if no option was given. */
         private StartOffset offset() {
             if (isFromBeginning) {
                 return StartOffset.BEGINNING;
@@ -194,7 +194,7 @@ public final class ConsumeCommand extends ClusterVerb {
         topics.addAll(matching);
     }
 
-    /** Where a group begins that has committed nothing. */
+    /** Returns the reset policy for partitions without a committed offset. */
     private OffsetReset reset(StartOffset from) {
         check(
                 partition == null

@@ -26,18 +26,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Reads topics as a member of a group, and commits how far it printed, also where there was nothing to print: once a
- * second, and when partitions or the whole command go. While the coordinator takes no commits, reading goes on. The end
- * of the process by a signal is a way to leave: the group need not wait for the session timeout. One thread, but for
- * the one that the signal starts.
+ * The poll loop of {@code consume --group}, which prints records and commits their offsets.
+ *
+ * <p>It commits once a second, on revocation and on exit, even if there was nothing to print. It keeps reading while
+ * the coordinator rejects commits. On a signal it leaves the group, so that the group need not wait for the session
+ * timeout.
+ *
+ * <p>Used by one thread, apart from the shutdown hook.
  */
 final class GroupReading {
     private static final Duration POLL = Duration.ofMillis(200);
     private static final long COMMIT_EVERY_MS = 1_000;
     private static final Duration LEAVE_TIME = Duration.ofSeconds(5);
-    /** How long partitions that go wait for their commit, and the end of a command after a signal. */
+    /** The commit timeout on revocation, and on exit after a signal. */
     private static final long SHORT_MS = 4_000;
-    /** How long the last commit is tried: as long as a coordinator may need to be replaced, and more. */
+    /** The timeout of the final commit, which is longer than a coordinator failover. */
     private static final long PATIENT_MS = 60_000;
 
     /**
@@ -64,12 +67,12 @@ final class GroupReading {
     private String group;
     private Consumer consumer;
     private Map<TopicPartition, OffsetAndMetadata> committed = Map.of();
-    /** Under way; null while none is. */
+    /** The commit in flight, or null. */
     private Commit commit;
 
     private long commitDueMs;
     private boolean isTroubleTold;
-    /** The last printed records are committed, or reached no reader. */
+    /** Whether reading has ended, after which a revocation must not commit. */
     private boolean isOver;
 
     private record Commit(Map<TopicPartition, OffsetAndMetadata> offsets, CompletableFuture<Void> outcome) {}
@@ -117,7 +120,7 @@ final class GroupReading {
         return System.nanoTime() / 1_000_000;
     }
 
-    /** False once the output has no reader. */
+    /** Polls and prints until a stop condition holds. Returns false if the output has lost its reader. */
     private boolean read() {
         long left = task.maxMessages();
         while (left > 0
@@ -147,7 +150,10 @@ final class GroupReading {
         return !task.isUntilEnd() || record.offset() < ends.getOrDefault(record.topicPartition(), 0L);
     }
 
-    /** Records polled but not printed must not be committed; the member goes no further there. */
+    /**
+     * Seeks back to the first unprinted record of each partition and pauses it, so that unprinted records are not
+     * committed.
+     */
     private void giveBack(List<ConsumerRecord> polled, Set<ConsumerRecord> printed) {
         Map<TopicPartition, Long> first = new HashMap<>();
         for (ConsumerRecord record : polled) {
@@ -169,7 +175,9 @@ final class GroupReading {
         }
     }
 
-    /** At the end of all topics, be it by this member or by another one, whose commits tell. */
+    /**
+     * Returns whether all partitions were read to their end. For those of other members, the committed offsets decide.
+     */
     private boolean isAtEnd() {
         if (!task.isUntilEnd()) {
             return false;
@@ -201,7 +209,7 @@ final class GroupReading {
                 OffsetAndMetadata offset = offsets.get(partition);
                 return offset == null ? task.reset() != OffsetReset.EARLIEST : offset.offset() >= ends.get(partition);
             });
-            // Where nothing is left, there is nothing to read, and maybe no commit.
+            // An empty partition has nothing to read, and may never get a commit.
             return open.isEmpty()
                     || consumer.beginningOffsets(open).entrySet().stream()
                             .allMatch(start -> start.getValue() >= ends.get(start.getKey()));
@@ -242,13 +250,14 @@ final class GroupReading {
     }
 
     /**
-     * An unknown member or an old generation is no lasting failure: the group resolves both by taking partitions away.
+     * Returns whether a commit error ends the command. An unknown member or an old generation does not, because the
+     * group resolves both by revoking partitions.
      */
     private static boolean isLasting(ErrorCode code) {
         return !code.isRetriable() && code != ErrorCode.UNKNOWN_MEMBER && code != ErrorCode.ILLEGAL_GENERATION;
     }
 
-    /** Null where all is well. */
+    /** Waits for a commit, and returns its failure, or null on success. */
     private static LograftException failureOf(CompletableFuture<Void> outcome) {
         try {
             outcome.join();

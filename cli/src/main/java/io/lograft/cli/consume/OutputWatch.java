@@ -16,8 +16,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds out that the reader of this process's output has gone, as {@code head} goes after its lines. A write would tell
- * it, but a command that waits for records has none to write. Watches pipes only, and only on Linux.
+ * Detects that the process reading stdout has exited, as {@code head} does. A failed write would reveal that too, but
+ * an idle {@code consume} writes nothing. Works only for pipes, and only on Linux.
  */
 final class OutputWatch implements AutoCloseable {
     private static final int STANDARD_OUTPUT = 1;
@@ -45,7 +45,7 @@ final class OutputWatch implements AutoCloseable {
         return gone.getCount() == 0;
     }
 
-    /** The same, for a reader that may be about to go. */
+    /** Waits up to this long for the reader to exit, and returns whether it has. */
     boolean isReaderGoneWithin(long timeMs) {
         try {
             return loop != null && gone.await(timeMs, TimeUnit.MILLISECONDS);

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Reads topics, or one partition, without a group. */
+/** The poll loop of {@code consume} without a consumer group. It prints the records of topics, or of one partition. */
 final class PlainReading {
     private static final Duration POLL = Duration.ofMillis(200);
 

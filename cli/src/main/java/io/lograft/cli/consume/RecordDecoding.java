@@ -14,10 +14,10 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Decodes what {@code consume} prints.
+ * Decodes keys and values with their registry schemas, for {@code consume --decode}.
  *
- * <p>A part that does not fit its schema is printed as it is, with a warning. A failure of the registry ends the
- * command, so that a group does not commit records that were never decoded.
+ * <p>A key or value that does not match its schema is printed raw, with a warning. A registry failure ends the command,
+ * so that a group does not commit records that were never decoded.
  */
 final class RecordDecoding {
     private static final int WARNINGS_MAX = 10;
@@ -50,7 +50,7 @@ final class RecordDecoding {
         return bytes == null ? new byte[0] : bytes;
     }
 
-    /** A record's JSON with what its schemas make of it. The fields with its bytes stay. */
+    /** Adds the decoded key and value to a record's JSON. The raw fields stay. */
     Record addTo(RecordJson json, ConsumerRecord record) {
         if (decoder == null) {
             return json;
@@ -71,7 +71,7 @@ final class RecordDecoding {
 
     private record Schema(String id, SchemaFormat format, String type) {}
 
-    /** What became of a key or a value. */
+    /** The result of decoding a key or a value. */
     private record Reading(Optional<Json.Verbatim> json, Optional<Schema> schema, Optional<String> error) {
         static Reading of(DecodedPart part) {
             return switch (part) {

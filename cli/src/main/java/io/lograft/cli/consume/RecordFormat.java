@@ -25,7 +25,7 @@ final class RecordFormat {
 
     private final String format;
 
-    /** Throws IllegalArgumentException for a letter after {@code %} that means nothing. */
+    /** Throws IllegalArgumentException for an unknown {@code %} placeholder. */
     RecordFormat(String format) {
         this.format = format.endsWith("\\n") ? format.substring(0, format.length() - 2) : format;
         for (int i = 0; i < format.length(); i++) {

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A record as {@code consume --output json} prints it. Bytes that are no UTF-8 text stand in {@code keyBase64} or {@code
- * valueBase64}, with null under the plain name.
+ * A record as {@code consume --output json} prints it. A key or value that is not valid UTF-8 goes in {@code keyBase64}
+ * or {@code valueBase64}, and its plain field is null.
  */
 public record RecordJson(
         String topic,
@@ -40,7 +40,7 @@ public record RecordJson(
         return of(record, Optional.empty());
     }
 
-    /** With the fields of its batch. */
+    /** Converts a record, including its timestamp type and leader epoch. */
     static RecordJson detailed(ConsumerRecord record) {
         String timestampType = record.isLogAppendTime() ? "LogAppendTime" : "CreateTime";
         return of(record, Optional.of(new Batch(timestampType, record.leaderEpoch())));

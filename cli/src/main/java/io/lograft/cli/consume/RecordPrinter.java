@@ -12,9 +12,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 
-/** Prints records, and knows whether the output has a reader. */
+/** Prints records for {@code consume}. It also tracks the idle timeout, and whether stdout still has a reader. */
 final class RecordPrinter implements AutoCloseable {
-    /** Long enough for a reader that has seen enough to end, once it has got its lines. */
+    /** How long a reader such as {@code head} gets to exit after its last line. */
     private static final long LAST_LOOK_MS = 50;
 
     private final CliContext context;
@@ -25,7 +25,7 @@ final class RecordPrinter implements AutoCloseable {
     private final ByteArrayOutputStream lines = new ByteArrayOutputStream();
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
     private final Duration silenceMax;
-    /** Null until the first one is awaited. */
+    /** When the last record was printed, or waiting began. Null before the first wait. */
     private Long lastRecordNs;
 
     private boolean isRead = true;
@@ -48,7 +48,9 @@ final class RecordPrinter implements AutoCloseable {
         this.silenceMax = silenceMax;
     }
 
-    /** False once no record has come for too long. If that is because the consumer cannot read, it says so. */
+    /**
+     * Returns false once the idle timeout has expired, and then prints any warnings about why the consumer cannot read.
+     */
     boolean awaitsMoreFrom(Consumer consumer) {
         long nowNs = System.nanoTime();
         lastRecordNs = lastRecordNs == null ? nowNs : lastRecordNs;
@@ -62,7 +64,10 @@ final class RecordPrinter implements AutoCloseable {
         return false;
     }
 
-    /** False once the output has no reader. Throws {@link CliFailure} where they cannot be written. */
+    /**
+     * Prints the records, and returns false if the output has lost its reader. Throws {@link CliFailure} if writing
+     * fails.
+     */
     boolean print(List<ConsumerRecord> records) {
         isRead = false; // also if this throws: unwritten records must not be committed
         try {
@@ -74,7 +79,7 @@ final class RecordPrinter implements AutoCloseable {
         }
         isRead = context.out().deliver();
         if (!records.isEmpty()) {
-            // Silence counts from here: the reader of the output may have taken long.
+            // The idle time starts here, because a slow reader may have blocked the write.
             lastRecordNs = System.nanoTime();
         }
         return isRead;
@@ -100,7 +105,9 @@ final class RecordPrinter implements AutoCloseable {
         return isRead && !watch.isReaderGone();
     }
 
-    /** The same at the end, when a reader may have got its last line just now. */
+    /**
+     * Returns whether the output still has a reader, after a short wait for one that has just received its last line.
+     */
     boolean isReadToTheEnd() {
         return isRead && !watch.isReaderGoneWithin(LAST_LOOK_MS);
     }

@@ -22,7 +22,7 @@ sealed interface StartOffset {
     /** At the next record to be written. */
     StartOffset END = new End();
 
-    /** Puts the consumer there. */
+    /** Seeks the consumer to this start offset in each partition. */
     void seek(Consumer consumer, Admin admin, Collection<TopicPartition> partitions);
 
     /**
@@ -64,7 +64,7 @@ sealed interface StartOffset {
 
     /** At this offset of each partition. */
     record At(long offset) implements StartOffset {
-        /** The consumer itself would go on at the start of the log, as if nothing was wrong. */
+        /** Fails if the offset is out of range, because the consumer would silently continue at the log start. */
         @Override
         public void seek(Consumer consumer, Admin admin, Collection<TopicPartition> partitions) {
             Map<TopicPartition, Long> starts = consumer.beginningOffsets(partitions);

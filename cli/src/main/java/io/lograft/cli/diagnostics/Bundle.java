@@ -24,7 +24,7 @@ final class Bundle {
         files.put(name, Secrets.BY_FORM.hide(text));
     }
 
-    /** The broker has hidden its secrets itself, as only it knows them. */
+    /** Adds a broker's report. The broker has already redacted its secrets, which only it knows. */
     void add(Diagnostics.BrokerReport report) {
         if (!report.files().isEmpty() && !brokers.add(report.brokerId())) {
             return;

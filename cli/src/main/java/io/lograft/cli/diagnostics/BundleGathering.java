@@ -25,8 +25,8 @@ import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 
 /**
- * Asks a cluster for the parts of a debug bundle. In a cluster with trouble many questions run into their timeouts, so
- * all are asked at once, and one that fails is only listed as missing.
+ * Collects the contents of a debug bundle from a cluster. The requests run in parallel, because many time out in an
+ * unhealthy cluster. A part that fails is listed as missing.
  */
 final class BundleGathering {
     /** The bundle has what these commands print, so that it reads like the manual. */
@@ -60,7 +60,7 @@ final class BundleGathering {
         this.cluster = cluster;
     }
 
-    /** Throws {@link LograftException} if no broker answers, or the user lacks the rights. */
+    /** Collects the bundle. Throws {@link LograftException} if no broker responds, or the user lacks permission. */
     Bundle gather() {
         bundle.add(cluster.admin().diagnostics().reportOfAnyBroker());
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -142,7 +142,7 @@ final class BundleGathering {
     private void addCommand(String line, Printed printed) {
         String name = line.replaceFirst(" --.*", "").replace(' ', '-') + ".txt";
         bundle.add(name, "$ lograft " + line + "\n" + printed.out() + printed.err());
-        // An unhealthy cluster is an answer, though its status is that of a failure.
+        // An unhealthy cluster is a valid result, although the command exits with a failure status.
         Optional<CliFailure> failure = printed.exit().failure();
         boolean isUnhealthy = failure.isPresent() && failure.get().code().equals("NOT_HEALTHY");
         if (printed.exit().status() != 0 && !isUnhealthy) {

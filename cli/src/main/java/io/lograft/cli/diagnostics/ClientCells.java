@@ -5,9 +5,9 @@ import io.lograft.client.Diagnostics;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** The cells that the tables of clients have in common. Pure. */
+/** Formats the table columns that {@code client list} and {@code cluster top} share. Pure. */
 final class ClientCells {
-    /** A client that waits for less than a hundredth of its time is not worth a mark. */
+    /** A client that is throttled for less than 1% of its time is not shown as throttled. */
     private static final double THROTTLED_MS_MIN = 10;
 
     private ClientCells() {}

@@ -17,7 +17,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code client …}. */
+/** {@code client …}: the CLI command that lists the cluster's client connections. */
 @Command(
         name = "client",
         description = "List the clients of the cluster.",
@@ -60,7 +60,7 @@ public final class ClientCommand extends NounCommand {
         return table;
     }
 
-    /** What the table of connections does not show. */
+    /** Returns notes about the clients that the table omits. */
     static List<String> notes(Diagnostics.Clients all) {
         List<String> notes = new ArrayList<>();
         if (!all.silentBrokers().isEmpty()) {

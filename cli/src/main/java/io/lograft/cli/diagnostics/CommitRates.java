@@ -6,7 +6,10 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 
-/** How fast groups read, judged by their committed offsets. For one thread. */
+/**
+ * Estimates how fast consumer groups read from samples of their committed offsets, for {@code cluster top}. Not
+ * thread-safe.
+ */
 final class CommitRates {
     /** Consumers commit every five seconds by default, so a shorter window would show only that rhythm. */
     static final long WINDOW_MS_MIN = 5_000;
@@ -35,7 +38,7 @@ final class CommitRates {
         return rates;
     }
 
-    /** A first commit, or a reset to an earlier offset, says nothing about records that were read. */
+    /** Sums how far the offsets advanced. A first commit, or a reset to an earlier offset, counts as zero. */
     private static long advance(Map<TopicPartition, Long> before, Map<TopicPartition, Long> now) {
         return now.entrySet().stream()
                 .mapToLong(offset ->

@@ -18,7 +18,7 @@ import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code debug …}. */
+/** {@code debug …}: the CLI command that writes a diagnostics bundle for troubleshooting. */
 @Command(
         name = "debug",
         description = "Gather what is needed to look into a problem.",

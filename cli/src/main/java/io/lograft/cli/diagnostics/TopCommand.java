@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code cluster top}. */
+/** {@code cluster top}: shows the busiest topics, clients and groups, and refreshes them periodically. */
 @Command(
         name = "top",
         description = {
@@ -40,7 +40,7 @@ import picocli.CommandLine.Option;
 public final class TopCommand extends ClusterVerb {
     private static final long REFRESH_MS = 2_000;
 
-    /** Each of them costs a request at each refresh. */
+    /** Limits the sampled groups, because each costs a request at each refresh. */
     private static final int WATCHED_GROUPS_MAX = 200;
 
     private static final byte[] CLEAR_SCREEN = "\033[H\033[2J".getBytes(StandardCharsets.US_ASCII);
@@ -79,7 +79,7 @@ public final class TopCommand extends ClusterVerb {
         return Result.NONE;
     }
 
-    /** A group's rate needs a second look, which is not worth the wait if no group has members. */
+    /** Waits and takes the second sample that group rates need, unless no group has members. */
     private TopView withRates(Admin admin, TopView first) throws InterruptedException {
         if (first.groups().stream().allMatch(group -> group.memberCount() == 0)) {
             return first;
@@ -118,7 +118,7 @@ public final class TopCommand extends ClusterVerb {
         try {
             groups = groups(admin.groups());
         } catch (LograftException failed) {
-            // A flood may well be what keeps a coordinator from answering, and the clients are then needed most.
+            // An overload may be why a coordinator does not respond, and then the list of clients matters most.
             warnings.add("the groups are missing: " + failed.getMessage());
         }
         return new TopView(Instant.now(), topics, clients.clients(), groups, warnings);
@@ -142,7 +142,10 @@ public final class TopCommand extends ClusterVerb {
                 .toList();
     }
 
-    /** Of the groups with the most members. A group whose offsets cannot be read is left out, and has no rate. */
+    /**
+     * Fetches the committed offsets of the groups with the most members. A group whose offsets cannot be read is
+     * omitted.
+     */
     private static Map<String, Map<TopicPartition, Long>> committed(Groups groups, List<GroupListing> listed) {
         Map<String, Map<TopicPartition, Long>> committed = new ConcurrentHashMap<>();
         CompletableFuture.allOf(listed.stream()

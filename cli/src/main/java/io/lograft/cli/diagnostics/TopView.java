@@ -43,7 +43,7 @@ record TopView(
     private record GroupRates(
             String group, int memberCount, Optional<Long> lag, Optional<Double> committedRecordsRate) {}
 
-    /** With so many rows in each table. */
+    /** Renders the screen with at most this many rows in each table. */
     Result result(int rows) {
         List<Map.Entry<String, Operations.Load>> topTopics = topics.entrySet().stream()
                 .sorted(Comparator.comparingDouble(topic ->

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code group explain}. */
+/** {@code group explain}: diagnoses why a consumer group makes no progress, by comparing two samples of its state. */
 @Command(
         name = "explain",
         description = "Explain why a group makes no progress, and what to do. The command compares two samples"

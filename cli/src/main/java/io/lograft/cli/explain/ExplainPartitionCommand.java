@@ -15,7 +15,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code partition explain}. */
+/**
+ * {@code partition explain}: diagnoses why a partition rejects writes, has no leader, lacks replicas or blocks readers.
+ */
 @Command(
         name = "explain",
         description = "Explain why a partition refuses records, has no leader, lacks replicas or holds readers back,"

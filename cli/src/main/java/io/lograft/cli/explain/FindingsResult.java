@@ -4,7 +4,7 @@ import io.lograft.broker.report.Finding;
 import io.lograft.cli.Result;
 import java.util.List;
 
-/** The output of {@code explain}. */
+/** Formats the findings of the CLI's {@code explain} commands as text and as JSON. */
 public final class FindingsResult {
     private record Explained(String subject, List<Finding.Advice> findings) {}
 

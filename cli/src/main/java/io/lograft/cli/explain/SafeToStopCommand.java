@@ -17,7 +17,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code broker safe-to-stop}. */
+/** {@code broker safe-to-stop}: checks whether a broker can stop without affecting clients, for rolling restarts. */
 @Command(
         name = "safe-to-stop",
         description = {

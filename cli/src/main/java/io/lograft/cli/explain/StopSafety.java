@@ -9,11 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
 
-/** Works out the consequences of stopping a broker now. Pure. */
+/**
+ * Checks whether stopping a broker now would leave partitions offline, below min ISR or dependent on a sick broker, or
+ * the quorum without a majority. Pure.
+ */
 final class StopSafety {
     private StopSafety() {}
 
-    /** One phrase for each trouble; empty where clients would notice nothing. */
+    /** Returns one phrase for each risk, or none if clients would notice nothing. */
     static List<String> troubles(
             int broker,
             List<TopicDescription> topics,
@@ -63,7 +66,10 @@ final class StopSafety {
         return troubles;
     }
 
-    /** The ISRs already show the verdicts that the controller acts on. A slow disk still serves. */
+    /**
+     * Returns whether a broker hangs but is still in its ISRs. The ISRs already reflect the health verdicts that the
+     * controller acts on, and a slow disk still serves.
+     */
     private static boolean stallsInItsIsrs(ClusterDescription.Broker broker) {
         return broker.sicknesses().stream()
                 .filter(sickness ->
@@ -72,7 +78,7 @@ final class StopSafety {
                         !sickness.isOnProbation() && !sickness.stage().equals("excluded"));
     }
 
-    /** A partition with fewer replicas than its minimum needs all it has. */
+    /** Returns {@code min.insync.replicas}, capped at the replica count. */
     private static int minimum(TopicDescription topic, Partition partition) {
         return Math.min(
                 partition.replicas().size(),

@@ -27,7 +27,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code perf failover}: for how long clients cannot write when brokers are killed, paused, stopped and restarted. */
+/**
+ * {@code perf failover}: measures how long clients cannot write when brokers are killed, paused, stopped and restarted.
+ */
 @Command(
         name = "failover",
         description = {
@@ -134,7 +136,7 @@ public final class FailoverCommand implements Callable<Integer> {
                     report.outcome(run, event, outcome);
                     unsuccessful += outcome.failed() == 0 ? 0 : 1;
                 } catch (CliFailure | LograftException failed) {
-                    // The next events are worth a try: the brokers that do not run are started for them.
+                    // Restart the stopped brokers, and continue with the next event.
                     unsuccessful++;
                     report.failure(run, event, failed.getMessage());
                     if (local != null) {

@@ -2,7 +2,7 @@ package io.lograft.cli.failover;
 
 import java.util.Locale;
 
-/** The kinds of fault that are applied to the cluster. */
+/** The types of fault that {@code perf failover} can inject. */
 enum FailoverEvent {
     /** SIGKILL to a broker that leads partitions and is not the controller. */
     KILL_LEADER,
@@ -19,7 +19,7 @@ enum FailoverEvent {
     /** The commands of {@code --run} and {@code --heal}. */
     COMMAND;
 
-    /** As it is written on the command line. */
+    /** Returns the name used on the command line. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');

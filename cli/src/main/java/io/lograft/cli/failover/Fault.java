@@ -2,7 +2,7 @@ package io.lograft.cli.failover;
 
 import java.io.IOException;
 
-/** An event that is about to happen, and how the cluster is made whole after it. Used once, by one thread. */
+/** A fault that {@code perf failover} injects into a cluster and then undoes. Used once, by one thread. */
 interface Fault {
     /** The target, for the report: a broker's id, or a word. */
     String victim();
@@ -13,6 +13,6 @@ interface Fault {
     /** True where {@link #heal} has something to do. */
     boolean isHealed();
 
-    /** Makes the cluster whole: returns once the stopped broker runs again. */
+    /** Undoes the fault, and returns once the stopped broker runs again. */
     void heal() throws IOException, InterruptedException;
 }

@@ -7,7 +7,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An event in a cluster that {@code local start} made: a process is signalled and, to heal it, started or woken. */
+/**
+ * Kills, pauses, stops or restarts brokers of a {@code local start} cluster, for {@code perf failover}. Healing starts
+ * or resumes the process.
+ */
 final class LocalFault implements Fault {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -29,7 +32,7 @@ final class LocalFault implements Fault {
                 .pid();
     }
 
-    /** Chooses whom it hits, as the cluster is now. */
+    /** Chooses the target broker from the cluster's current state. */
     static LocalFault choose(FailoverEvent event, LocalCluster cluster, Observer observer) throws IOException {
         int victim = switch (event) {
             case KILL_LEADER, PAUSE_LEADER, STOP_LEADER ->
@@ -67,7 +70,7 @@ final class LocalFault implements Fault {
         }
     }
 
-    /** One after the other, each once all replicas are in sync again; the controller last. */
+    /** Restarts the brokers one by one, the controller last, and waits after each until all replicas are in sync. */
     private void restartAll() throws IOException, InterruptedException {
         List<Integer> order = new ArrayList<>();
         for (int id = 1; id <= cluster.brokerCount(); id++) {

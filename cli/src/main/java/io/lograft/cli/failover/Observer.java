@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** Looks at the cluster, and waits until it is as it should be. For one thread. */
+/**
+ * Polls the controller, leaders and ISRs for {@code perf failover}, and waits until the cluster has recovered. Not
+ * thread-safe.
+ */
 final class Observer {
     private static final long POLL_MS = 50;
 
@@ -53,7 +56,7 @@ final class Observer {
         });
     }
 
-    /** Waits until, besides that, the first replica in assignment leads each partition of the topic. */
+    /** Waits until every replica is in sync, and each partition of the topic has its preferred leader. */
     void awaitSettled(Duration atMost) throws InterruptedException {
         awaitInSync(atMost);
         await(

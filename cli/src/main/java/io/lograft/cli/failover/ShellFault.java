@@ -7,10 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * Commands of the user as an event, each run by a shell.
+ * A fault for {@code perf failover} that the user supplies as shell commands.
  *
- * @param strikeCommand does it
- * @param healCommand undoes it; null where there is nothing to undo
+ * @param strikeCommand injects the fault
+ * @param healCommand undoes it; null if there is nothing to undo
  */
 record ShellFault(String strikeCommand, String healCommand) implements Fault {
 

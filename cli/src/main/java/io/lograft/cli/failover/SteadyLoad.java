@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.Random;
 
 /**
- * Sends records at a fixed rate to all partitions in turn, on a thread of its own, until it is closed. The times at
- * which records are due are fixed beforehand, so a producer that blocks shows as latency and not as a lower rate.
+ * Produces records at a fixed rate, round-robin to all partitions, for {@code perf failover}. It runs on its own thread
+ * until closed. Send times are scheduled in advance, so a blocked producer shows as latency and not as a lower rate.
  */
 final class SteadyLoad implements AutoCloseable {
     private static final Duration DECIDED_MAX = Duration.ofSeconds(60);
@@ -24,7 +24,7 @@ final class SteadyLoad implements AutoCloseable {
     private volatile Window window;
     private volatile boolean isClosed;
 
-    /** Starts it. */
+    /** Creates a generator and starts its thread. */
     static SteadyLoad start(Producer producer, String topic, int partitionCount, int rate, int sizeBytes) {
         SteadyLoad load = new SteadyLoad(producer, topic, partitionCount, rate, sizeBytes);
         load.thread.setDaemon(true);
@@ -74,7 +74,7 @@ final class SteadyLoad implements AutoCloseable {
         return next;
     }
 
-    /** Waits until the fate of every record of a closed window is known; false if that takes too long. */
+    /** Waits until every record of a closed window is acknowledged or has failed. Returns false on timeout. */
     static boolean awaitDecided(Window closed) throws InterruptedException {
         return new Patience(DECIDED_MAX).until(closed::isDecided, POLL_MS);
     }

@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One event under a load: waits for a calm cluster, strikes, waits until all partitions take records again, heals, and
- * waits until every replica is in sync and the preferred leaders are back. For one thread.
+ * Measures one fault of {@code perf failover}. It waits for a stable cluster, injects the fault, and waits until all
+ * partitions accept writes again. It then undoes the fault, and waits for full ISRs and preferred leaders. Not
+ * thread-safe.
  */
 final class Trial {
     private static final Duration SETTLED_MAX = Duration.ofMinutes(2);
@@ -21,7 +22,7 @@ final class Trial {
     private final Observer observer;
     private final long calmMs;
 
-    /** Each event comes {@code calmMs} after the cluster is whole. */
+    /** Creates a trial that injects each fault {@code calmMs} after the cluster is healthy. */
     Trial(SteadyLoad load, Observer observer, long calmMs) {
         this.load = load;
         this.observer = observer;

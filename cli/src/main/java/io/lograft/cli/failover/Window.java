@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A span of the load: the outcomes of the records that were due in it, and for how long each partition acknowledged
- * nothing. All times are arguments, of one monotonic clock. Safe for use by several threads.
+ * Collects statistics for one time window of {@code perf failover}: the outcomes of the records due in it, and how long
+ * each partition acknowledged nothing. Callers pass all times, from one monotonic clock. Thread-safe.
  */
 final class Window {
     private static final double NANOS_PER_MS = 1e6;
@@ -67,7 +67,7 @@ final class Window {
         }
     }
 
-    /** The window is over: a partition that is silent now has been so up to here. */
+    /** Ends the window, and with it each partition's current gap. */
     synchronized void close(long nowNs) {
         for (int partition = 0; partition < lastAcknowledgedNs.length && !isClosed; partition++) {
             endGap(partition, nowNs);
@@ -95,7 +95,7 @@ final class Window {
         return acks.acknowledgedCount() + acks.failedCount() == sent;
     }
 
-    /** The figures so far; of a closed window in which all is decided they are final. */
+    /** Returns the statistics so far. They are final once the window is closed and every record has an outcome. */
     synchronized Figures figures() {
         long longestNs = Arrays.stream(longestGapNs).max().orElse(0);
         return new Figures(

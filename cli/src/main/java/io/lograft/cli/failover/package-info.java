@@ -1,9 +1,11 @@
 /**
- * The command {@code perf failover}: a steady load on a topic while brokers are killed, paused, stopped and restarted,
- * and for how long that keeps clients from writing.
+ * The command {@code perf failover}, which measures how long clients cannot write while brokers are killed, paused,
+ * stopped and restarted under a steady load.
  *
- * <p>{@link io.lograft.cli.failover.FailoverCommand} is the entry; {@code Trial} does one event from a calm cluster to
- * a healed one. {@code Window} counts and is pure. Two threads besides the command's own: that of {@code SteadyLoad},
- * and the SDK's callback thread; their shared state is guarded by the window's lock.
+ * <p>{@link io.lograft.cli.failover.FailoverCommand} is the entry. {@code Trial} injects one fault and waits for
+ * recovery. {@code Window} collects the statistics, and is pure.
+ *
+ * <p>Two threads run besides the command's: that of {@code SteadyLoad}, and the SDK's callback thread. The window's
+ * lock guards their shared state.
  */
 package io.lograft.cli.failover;

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code group describe}. */
+/** {@code group describe}: shows a consumer group's members, and its lag in each partition. */
 @Command(
         name = "describe",
         description = "Show a group's members, and its lag in each partition, in records and seconds.",
@@ -108,7 +108,7 @@ final class DescribeGroupCommand extends ClusterVerb {
                                 : member.memberId()));
     }
 
-    /** {@code orders:0,1,2 payments:0}. */
+    /** Formats partitions like {@code orders:0,1,2 payments:0}. */
     private static String partitions(List<TopicPartition> partitions) {
         Map<String, List<TopicPartition>> byTopic = partitions.stream()
                 .collect(Collectors.groupingBy(TopicPartition::topic, TreeMap::new, Collectors.toList()));

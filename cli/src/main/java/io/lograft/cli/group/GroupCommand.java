@@ -21,7 +21,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code group …}. */
+/** {@code group …}: the CLI commands that list, describe, reset, explain and delete consumer groups. */
 @Command(
         name = "group",
         description = "List, describe, reset and delete consumer groups.",

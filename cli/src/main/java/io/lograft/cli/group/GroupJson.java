@@ -12,7 +12,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** The documents of the group commands, which Kafka's tools read too. */
+/**
+ * The JSON output of the {@code group} commands. The Kafka-compatible tools format their output from these records too.
+ */
 public final class GroupJson {
     public record Listed(String group, String state, String kind, int memberCount, int coordinator, OptionalLong lag) {
         static Listed of(GroupListing group, OptionalLong lag) {

@@ -6,7 +6,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Which group a command is about: a parameter, or an option as Kafka's commands have it. */
+/** A picocli mixin for the group id, given as an argument or, as in Kafka's tools, with {@code --group}. */
 final class GroupName {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;

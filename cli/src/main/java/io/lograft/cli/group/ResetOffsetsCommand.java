@@ -39,8 +39,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code group reset-offsets}. Acts at once in a script. On a terminal it shows the plan and asks, since Kafka's
- * command of this name only plans unless it is told to execute.
+ * {@code group reset-offsets}: changes a group's committed offsets. In a script it acts at once. On a terminal it shows
+ * the plan and prompts first, because Kafka's counterpart defaults to a dry run.
  */
 @Command(
         name = "reset-offsets",
@@ -75,7 +75,7 @@ final class ResetOffsetsCommand extends ClusterVerb {
     @Option(names = "--dry-run", description = "Show what would change, and change nothing.")
     private boolean isDryRun;
 
-    /** Where to: exactly one place. */
+    /** The options that select the target offset. Exactly one is required. */
     static final class Target {
         @Option(names = "--to-earliest", required = true, description = "To the oldest record.")
         private boolean isEarliest;
@@ -123,7 +123,7 @@ final class ResetOffsetsCommand extends ClusterVerb {
         private Long shift;
     }
 
-    /** The planned changes, and partitions that stay as they are since there is nothing to go by. */
+    /** The planned changes, and the partitions that stay unchanged because they have no committed offset. */
     private record Plan(List<OffsetMove> moves, SortedSet<TopicPartition> leftAlone, Optional<Instant> time) {}
 
     @Override
@@ -174,7 +174,9 @@ final class ResetOffsetsCommand extends ClusterVerb {
         return new Plan(moves, partitions, time);
     }
 
-    /** Each partition has its own target; the ends of its log bound it as they do any other. */
+    /**
+     * Plans {@code --to-offsets}, which gives each partition its own target. Targets are clamped to the log's range.
+     */
     private Plan planOffsets(Lograft cluster, String id) {
         if (!topics.isEmpty() || isAllTopics) {
             throw wrongUsage("--to-offsets names its partitions itself: leave --topic and --all-topics out");
@@ -242,7 +244,7 @@ final class ResetOffsetsCommand extends ClusterVerb {
         }
     }
 
-    // ---- where
+    // ---- partition selection
 
     private SortedSet<TopicPartition> partitions(Lograft cluster, String id) {
         if (isAllTopics && !topics.isEmpty()) {

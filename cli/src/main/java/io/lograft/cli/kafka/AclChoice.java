@@ -77,7 +77,7 @@ record AclChoice(ToolLine line) {
                     List.of(),
                     List.of()));
 
-    /** Empty if the line names none. */
+    /** Returns the resources on the command line, which may be none. */
     List<ResourcePatternFilter> resources() {
         return TARGETS.stream().flatMap(this::resources).toList();
     }
@@ -97,7 +97,10 @@ record AclChoice(ToolLine line) {
                 "resource-pattern-type", line.one("resource-pattern-type").orElse("literal"), PatternType.values());
     }
 
-    /** The ACLs on each resource. They are empty if the line names no principal, and then it names nothing else. */
+    /**
+     * Returns the ACLs for each resource. The lists are empty if the command line names only resources and no
+     * principal.
+     */
     Map<ResourcePatternFilter, List<AccessControlEntry>> acls() {
         checkPrincipals();
         boolean isByRole = line.has("producer") || line.has("consumer");
@@ -121,7 +124,10 @@ record AclChoice(ToolLine line) {
         return acls;
     }
 
-    /** Without a principal Kafka's tool ignores these options, and removes all ACLs of the resource. */
+    /**
+     * Rejects options that need a principal but lack one. Kafka's tool would ignore them, and remove all ACLs of the
+     * resource.
+     */
     private void checkPrincipals() {
         for (String permission : List.of("allow", "deny")) {
             if (line.has(permission + "-host") && !line.has(permission + "-principal")) {

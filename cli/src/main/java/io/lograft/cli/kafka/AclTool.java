@@ -24,7 +24,7 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** {@code kafka-acls.sh}. */
+/** Implements {@code kafka-acls.sh}, which lists, adds and removes ACLs. */
 final class AclTool {
     private static final ToolSyntax ACLS = new ToolSyntax("kafka-acls.sh")
             .flags("add", "remove", "list", "cluster", "producer", "consumer", "idempotent", "force")

@@ -5,8 +5,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Turns the settings of Kafka's producer and consumer into options of our commands. Each setting is translated, refused
- * if records or offsets would differ without it, or named in a note. Pure.
+ * Translates the producer and consumer settings given to a Kafka tool into options of Lograft's commands. A setting
+ * without a counterpart is rejected if records or offsets would differ without it, and otherwise ignored with a note.
+ * Pure.
  */
 final class ClientOptions {
     static final String BY_ITSELF = "the client here does that by itself";
@@ -26,7 +27,7 @@ final class ClientOptions {
         });
     }
 
-    /** Takes a setting out. */
+    /** Removes a setting from those still to be handled, and returns its value. */
     Optional<String> take(String name) {
         return Optional.ofNullable(left.remove(name));
     }
@@ -35,7 +36,7 @@ final class ClientOptions {
         return ToolSettings.takeFlag(left, name, otherwise);
     }
 
-    /** Takes a setting out; throws unless its value matches. */
+    /** Removes a setting, and throws unless its value matches the harmless pattern. */
     void refuse(String name, String harmless, String why) {
         take(name).filter(value -> !value.matches(harmless)).ifPresent(value -> {
             throw new WrongToolUsageException(name + "=" + value + ": " + why);
@@ -63,7 +64,7 @@ final class ClientOptions {
                                 : codec);
     }
 
-    /** Names the settings that are left. */
+    /** Adds a note that lists the remaining settings as ignored. */
     void noteTheRest() {
         take(INTERCEPTORS)
                 .filter(classes -> !classes.isEmpty())

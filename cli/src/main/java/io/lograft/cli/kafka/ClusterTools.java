@@ -13,7 +13,7 @@ import java.util.Locale;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.common.Node;
 
-/** {@code kafka-cluster.sh} and {@code kafka-broker-api-versions.sh}. */
+/** Implements {@code kafka-cluster.sh} and {@code kafka-broker-api-versions.sh}. */
 final class ClusterTools {
     private static final ToolSyntax CLUSTER = new ToolSyntax("kafka-cluster.sh")
             .withSubcommand()
@@ -88,7 +88,10 @@ final class ClusterTools {
         return Translation.by(VERSIONS.parse(arguments, surroundings), ClusterTools::printVersions);
     }
 
-    /** As in Kafka, a broker that does not answer is no failure: this is the health check of the one that was named. */
+    /**
+     * Prints each broker's API versions. As in Kafka, an unreachable broker does not fail the tool, which serves as a
+     * health check of the bootstrap broker.
+     */
     private static void printVersions(ToolClients clients, PrintStream out) {
         for (Node node : sorted(clients.cluster().brokers())) {
             try (KafkaPort port = clients.port(node.host(), node.port())) {

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * An owner of settings, as a command line of {@code kafka-configs.sh} names it. Pure.
+ * An entity on the command line of {@code kafka-configs.sh}, such as a topic, a broker or a user. Pure.
  *
  * @param type in the plural, as {@code --entity-type} takes it
  * @param name empty for all of the type; {@link #DEFAULT} for the default of the type
@@ -43,7 +43,7 @@ record ConfigEntity(String type, Optional<String> name) {
         return List.copyOf(entities);
     }
 
-    /** Types and names belong together in the order of the line. */
+    /** Pairs entity types with entity names, in command-line order. */
     private static List<ConfigEntity> byType(ToolLine line) {
         List<String> names = new ArrayList<>();
         line.options().forEach((option, values) -> {
@@ -72,7 +72,7 @@ record ConfigEntity(String type, Optional<String> name) {
         return entities;
     }
 
-    /** An empty variable of a script must not turn into the default of all. */
+    /** Rejects an empty name, so that a script's unset variable does not select the default entity. */
     private static String named(String option, String name) {
         if (name.isEmpty()) {
             throw new WrongToolUsageException("--" + option + " is empty");

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** The command line of {@code kafka-configs.sh}. Pure. */
+/** Implements {@code kafka-configs.sh}, by translating its command line into a command or admin calls. Pure. */
 final class ConfigTool {
     private static final ToolSyntax CONFIGS = new ToolSyntax("kafka-configs.sh")
             .flags("alter", "describe", "all", "entity-default")

@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Prints a record as Kafka's console consumer does, by the properties that its users give: {@code print.key=true},
- * {@code key.separator=:}, … Pure.
+ * Formats a record as Kafka's console consumer does, following formatter properties such as {@code print.key=true} and
+ * {@code key.separator=:}. Pure.
  */
 final class ConsoleFormat {
     private static final Set<String> KNOWN = Set.of(
@@ -61,7 +61,7 @@ final class ConsoleFormat {
         FLOAT,
         DOUBLE;
 
-        /** By the name of Kafka's class, with or without its package. */
+        /** Finds the decoder for a Kafka deserializer's class name, with or without its package. */
         private static Reading of(String deserializer) {
             String name =
                     deserializer.substring(deserializer.lastIndexOf('.') + 1).strip();
@@ -105,7 +105,7 @@ final class ConsoleFormat {
         }
     }
 
-    /** Throws {@link WrongToolUsageException} for a name that means nothing. */
+    /** Throws {@link WrongToolUsageException} for an unknown property. */
     ConsoleFormat(Map<String, String> properties) {
         this.properties = Map.copyOf(properties);
         for (String name : properties.keySet()) {
@@ -160,7 +160,7 @@ final class ConsoleFormat {
         if (isAsked("print.value", true)) {
             add(out, text(record.value().get(), value));
         }
-        // Without its last separator, which stands behind each field.
+        // Drop the separator after the last field.
         int end = Math.max(0, out.size() - separator().length);
         byte[] line = out.toByteArray();
         out.reset();

@@ -103,7 +103,7 @@ final class GroupShapes {
         return "\n" + table(rows, heads, WIDTH_MIN, WIDTH_MIN, WIDTH_MIN, WIDTH_MIN, WIDTH_MIN, 0);
     }
 
-    /** {@code orders:0,1;payments:0}. */
+    /** Formats an assignment like {@code orders:0,1;payments:0}. */
     private static String assignment(List<TopicPartition> partitions) {
         Map<String, List<String>> numbers = new TreeMap<>();
         partitions.forEach(partition -> numbers.computeIfAbsent(partition.topic(), topic -> new ArrayList<>())
@@ -154,8 +154,8 @@ final class GroupShapes {
     }
 
     /**
-     * Columns at least so wide, and as wide as their longest cell; the last one ends with its text where its width is
-     * 0.
+     * Formats a table. Each column has at least the given width, and fits its longest cell. A column of width 0 is not
+     * padded.
      */
     static String table(List<String[]> rows, String[] heads, int... widths) {
         StringBuilder out = new StringBuilder();

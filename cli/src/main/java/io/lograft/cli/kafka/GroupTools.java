@@ -12,7 +12,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** {@code kafka-consumer-groups.sh}. Pure. */
+/**
+ * Implements {@code kafka-consumer-groups.sh}, by translating its command line into {@code lograft group} commands.
+ * Pure.
+ */
 final class GroupTools {
     private static final ToolSyntax GROUPS = new ToolSyntax("kafka-consumer-groups.sh")
             .flags("list", "describe", "delete", "reset-offsets", "delete-offsets")
@@ -130,7 +133,7 @@ final class GroupTools {
                                 .withIf(line.has("all-topics"), "--all-topics")));
     }
 
-    /** Only the lines for the groups and topics of the command line count. */
+    /** Resets offsets from a file, using only its rows for the groups and topics on the command line. */
     private static Translation resetFromFile(ToolLine line, List<String> groups, ToolLookups surroundings) {
         String file = line.needed("from-file");
         List<ResetFile.Row> rows = ResetFile.read(file, surroundings.read(file), line.all("group")).stream()
@@ -161,7 +164,7 @@ final class GroupTools {
                         line, line.command("group", "reset-offsets", group, "--to-offsets", offsets.apply(group))));
     }
 
-    /** The topic is like {@code orders} or {@code orders:0,3}. */
+    /** Returns whether a {@code --topic} value, like {@code orders} or {@code orders:0,3}, covers the row. */
     private static boolean names(String topic, ResetFile.Row row) {
         String[] parts = topic.split(":", 2);
         return parts[0].equals(row.topic())

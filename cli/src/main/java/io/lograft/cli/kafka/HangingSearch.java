@@ -20,11 +20,12 @@ import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Finds transactions that are open in a partition although no coordinator is going to end them there.
+ * Finds hanging transactions for {@code kafka-transactions.sh}: those that are open in a partition, but that no
+ * coordinator will end there.
  *
  * @param topic empty for all topics
  * @param partition empty for all partitions
- * @param broker whose replicas are asked; empty for the leaders
+ * @param broker the broker whose replicas are queried; empty for the leaders
  */
 record HangingSearch(Optional<String> topic, Optional<Integer> partition, Optional<Integer> broker) {
     private static final int PARTITIONS_IN_A_REQUEST = 500;
@@ -32,7 +33,7 @@ record HangingSearch(Optional<String> topic, Optional<Integer> partition, Option
     /** A producer's open transaction in one partition. */
     record Suspect(TopicPartition partition, ProducerState producer) {}
 
-    /** Looks only at transactions whose last record is older than {@code beforeMs}. */
+    /** Returns the hanging transactions whose last record is older than {@code beforeMs}. */
     List<Suspect> run(Admin admin, long beforeMs) {
         DescribeProducersOptions options = new DescribeProducersOptions();
         broker.ifPresent(options::brokerId);
@@ -84,7 +85,10 @@ record HangingSearch(Optional<String> topic, Optional<Integer> partition, Option
                 .toList();
     }
 
-    /** A coordinator lists a partition for as long as the transaction is open or the marker is owed. */
+    /**
+     * Returns the suspects that no coordinator knows. A coordinator lists a partition while the transaction is open or
+     * its marker is pending.
+     */
     static List<Suspect> unknownTo(Collection<TransactionDescription> known, List<Suspect> suspects) {
         return suspects.stream()
                 .filter(suspect -> known.stream()

@@ -18,7 +18,7 @@ import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 final class KafkaCredentials {
     private KafkaCredentials() {}
 
-    /** For {@code security.protocol=SSL}. Throws KafkaException for a store that cannot be read. */
+    /** Creates credentials for {@code security.protocol=SSL}. Throws KafkaException for a store that cannot be read. */
     static Credentials ofTls(Map<String, String> settings) {
         AdminClientConfig config = config(settings);
         try (DefaultSslEngineFactory stores = new DefaultSslEngineFactory()) {
@@ -33,24 +33,26 @@ final class KafkaCredentials {
         }
     }
 
-    /** For {@code security.protocol=SASL_SSL} with a password, which gRPC takes too. */
+    /** Creates credentials for {@code security.protocol=SASL_SSL} with a password, which gRPC accepts too. */
     static Credentials ofSasl(Map<String, String> settings) {
         JaasContext jaas = jaas(config(settings));
         return ofTls(settings).withPassword(option(jaas, "username"), option(jaas, "password"));
     }
 
-    /** As in Kafka, that is the default mechanism. */
+    /** Returns whether the SASL mechanism is GSSAPI, which is the default, as in Kafka. */
     static boolean isKerberos(Map<String, String> settings) {
         return config(settings).getString(SaslConfigs.SASL_MECHANISM).equals(SaslConfigs.GSSAPI_MECHANISM);
     }
 
-    /** For the sign-ins that only a Kafka listener takes. The caller closes it. */
+    /** Creates a dialer for the authentication methods that only a Kafka listener accepts. The caller closes it. */
     static SaslDialer dialer(Map<String, String> settings) {
         AdminClientConfig config = config(settings);
         return new SaslDialer(config, jaas(config));
     }
 
-    /** Throws {@link WrongToolUsageException} unless the commands can sign in by the mechanism and the JAAS entry. */
+    /**
+     * Throws {@link WrongToolUsageException} unless the commands can authenticate with this mechanism and JAAS entry.
+     */
     static void checkSasl(Map<String, String> settings) {
         jaas(config(settings));
     }

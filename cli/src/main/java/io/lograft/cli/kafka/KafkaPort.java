@@ -19,8 +19,8 @@ import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Time;
 
 /**
- * One connection in Kafka's protocol, for the two requests that its admin client does not offer. Unlike that client it
- * fails at once if no broker is there. For one thread.
+ * A Kafka-protocol connection from a CLI tool to one broker, for raw ApiVersions and Metadata requests, which Kafka's
+ * admin client does not offer. Unlike that client, it fails at once if the broker is down. Not thread-safe.
  */
 final class KafkaPort implements AutoCloseable {
     private static final int TIMEOUT_MS = 15_000;
@@ -57,7 +57,10 @@ final class KafkaPort implements AutoCloseable {
         return versions.get(node.idString());
     }
 
-    /** Asks as a producer does, so the broker creates these topics if its settings and the ACLs allow that. */
+    /**
+     * Requests metadata as a producer does, so the broker auto-creates these topics if its settings and the ACLs allow
+     * it.
+     */
     MetadataResponse metadata(List<String> topics) throws IOException {
         connect();
         MetadataRequest.Builder request = new MetadataRequest.Builder(topics, true);

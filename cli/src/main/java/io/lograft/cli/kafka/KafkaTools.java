@@ -45,8 +45,9 @@ import org.apache.kafka.common.errors.UnknownServerException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Runs a command line of one of Kafka's tools by our own commands. Exit status 0 or 1, as Kafka has it; a failure is
- * one line on standard error.
+ * The main class of the Kafka-compatible scripts, such as {@code kafka-topics.sh}. It translates their command lines,
+ * and runs them with Lograft's commands. The exit status is 0 or 1, as in Kafka, and a failure is one line on standard
+ * error.
  */
 public final class KafkaTools {
     private static final int FILE_BYTES_MAX = 16 << 20;
@@ -164,7 +165,10 @@ public final class KafkaTools {
         return status;
     }
 
-    /** A broker's refusal goes by the name of Kafka's error code; all else is about the client's settings. */
+    /**
+     * Formats a failure with the name of Kafka's error code. A failure that has no such code is reported as invalid
+     * client configuration.
+     */
     private static String describe(KafkaException failure) {
         Errors error = Errors.forException(failure);
         boolean isKnown = error != Errors.UNKNOWN_SERVER_ERROR || failure instanceof UnknownServerException;
@@ -214,7 +218,10 @@ public final class KafkaTools {
         };
     }
 
-    /** A command may have a result and yet fail, as an election does that is held for only some partitions. */
+    /**
+     * Runs a step and formats its result. A command may have a result and still fail, such as an election that succeeds
+     * for only some partitions.
+     */
     private int run(Step step, Shape.Whole shape, Credentials credentials) {
         List<Result> results = new ArrayList<>();
         ByteArrayOutputStream heldBack = new ByteArrayOutputStream();
@@ -236,7 +243,7 @@ public final class KafkaTools {
         return status(Main.run(step.command().toArray(String[]::new), environment, credentials, format, output, notes));
     }
 
-    /** Kafka's tools know no status of their own for wrong usage. */
+    /** Maps every failure to status 1, because Kafka's tools have no separate status for usage errors. */
     private static int status(int ofCommand) {
         return ofCommand == DONE ? DONE : FAILED;
     }

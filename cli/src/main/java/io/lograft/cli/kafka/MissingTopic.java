@@ -9,8 +9,9 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Asks for a topic that does not exist as Kafka's clients do, so {@code auto.create.topics.enable} and the ACLs decide
- * whether it is created. If it is not, the command that follows reports the missing topic.
+ * Triggers auto-creation of a missing topic for the Kafka-compatible tools, with a Metadata request as Kafka's clients
+ * send it. {@code auto.create.topics.enable} and the ACLs decide. If the topic is not created, the following command
+ * reports it as missing.
  */
 record MissingTopic(String name) implements Translation.Work {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -23,7 +24,7 @@ record MissingTopic(String name) implements Translation.Work {
         }
         Patience patience = new Patience(PATIENCE);
         try (KafkaPort port = clients.port()) {
-            // This is the answer while the topic is being created.
+            // The broker responds with this error while the topic is being created.
             boolean isWaiting;
             do {
                 isWaiting = port.metadata(List.of(name)).errors().get(name) == Errors.LEADER_NOT_AVAILABLE;

@@ -16,7 +16,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 
 /**
- * {@code kafka-consumer-groups.sh --delete-offsets}.
+ * Deletes a group's committed offsets, for {@code kafka-consumer-groups.sh --delete-offsets}.
  *
  * @param topics each like {@code orders} or {@code orders:0,3}
  */
@@ -54,7 +54,7 @@ record OffsetDeletion(String group, List<String> topics) implements Translation.
         }
     }
 
-    /** Sorted; a topic without numbers stands for all of its partitions. */
+    /** Expands {@code --topic} values into sorted partitions. A topic without numbers means all its partitions. */
     static Set<TopicPartition> partitions(Admin admin, List<String> topics) {
         Set<TopicPartition> partitions =
                 new TreeSet<>(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition));

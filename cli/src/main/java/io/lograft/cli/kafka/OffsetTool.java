@@ -22,7 +22,9 @@ import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** {@code kafka-get-offsets.sh}. */
+/**
+ * Implements {@code kafka-get-offsets.sh}, which prints the earliest, latest or timestamp-based offsets of partitions.
+ */
 final class OffsetTool {
     private static final ToolSyntax OFFSETS = new ToolSyntax("kafka-get-offsets.sh")
             .readOnly()
@@ -120,7 +122,7 @@ final class OffsetTool {
                                 result -> TopicShapes.offsets(result, asked, field)));
     }
 
-    /** Kafka prints no line for a partition without such an offset. */
+    /** Prints a tiered storage offset for each partition. As in Kafka, a partition without one gets no line. */
     private static Translation tiered(
             ToolLine line, Map<String, IntPredicate> asked, Function<TopicDescription.Log, Optional<Long>> offset) {
         return Translation.by(
@@ -145,7 +147,7 @@ final class OffsetTool {
         return Translation.by(line, (clients, out) -> print(clients.lograft(), asked, timeMs, out));
     }
 
-    /** Kafka prints no line for a partition without such a record. */
+    /** Prints each partition's offset for a timestamp. As in Kafka, a partition without such a record gets no line. */
     private static void print(Lograft cluster, Map<String, IntPredicate> asked, long timeMs, PrintStream out) {
         Map<TopicPartition, Long> times = new HashMap<>();
         asked.forEach((topic, numbers) -> cluster.admin().describeTopic(topic).partitions().stream()

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Reads the JSON files in which Kafka's tools take partitions. The whole file is checked before anything is done. Pure.
+ * Parses the JSON partition lists of {@code kafka-leader-election.sh} and {@code kafka-delete-records.sh}. Pure.
+ *
+ * <p>The whole file is checked before anything is done.
  */
 final class PartitionFile {
     private PartitionFile() {}
@@ -39,7 +41,7 @@ final class PartitionFile {
             return number("offset", -1, Long.MAX_VALUE);
         }
 
-        /** Spreadsheets and scripts write 3 as 3.0 or "3", too. */
+        /** Reads a whole number. It also accepts 3.0 and "3", which spreadsheets and scripts write. */
         private long number(String name, long min, long max) {
             JsonElement value = field(name);
             String text = value.isJsonPrimitive() ? value.getAsString().strip() : "";
@@ -61,12 +63,12 @@ final class PartitionFile {
         }
     }
 
-    /** Refuses a partition that stands twice in the file. */
+    /** Reads the entries, and rejects a duplicate partition. */
     static List<Item> read(String file, ToolLookups surroundings) {
         return read(file, surroundings, false);
     }
 
-    /** For a file whose entries only name partitions, so that a repeated one contradicts nothing. */
+    /** Reads the entries and drops duplicates, for files whose entries only name partitions. */
     static List<Item> readDistinct(String file, ToolLookups surroundings) {
         return read(file, surroundings, true);
     }

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** {@code kafka-leader-election.sh} and {@code kafka-delete-records.sh}, which take files of partitions. Pure. */
+/**
+ * Implements {@code kafka-leader-election.sh} and {@code kafka-delete-records.sh}, which both accept JSON files of
+ * partitions. Pure.
+ */
 final class PartitionTools {
     private static final ToolSyntax ELECTION = new ToolSyntax("kafka-leader-election.sh")
             .values("election-type", "topic", "partition", "path-to-json-file")

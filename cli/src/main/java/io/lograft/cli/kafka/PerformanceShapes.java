@@ -7,7 +7,7 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
-/** Prints the figures of our load tools in the lines of Kafka's. Pure. */
+/** Formats the results of {@code lograft perf} as Kafka's producer and consumer perf tests do. Pure. */
 final class PerformanceShapes {
     private static final double MEBIBYTE = 1 << 20;
     private static final DateTimeFormatter TIME =
@@ -34,7 +34,7 @@ final class PerformanceShapes {
                 latency.p999());
     }
 
-    /** There is no group to join, so all of the time is for fetching. */
+    /** Formats a consumer's result. No group is joined, so the whole time counts as fetch time. */
     static String consumed(Result result, boolean isWithHead, Instant end) {
         PerfJson.Throughput run = result.as(PerfJson.Consumed.class).throughput();
         double seconds = run.seconds();

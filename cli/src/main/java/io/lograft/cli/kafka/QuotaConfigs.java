@@ -24,7 +24,10 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.quota.ClientQuotaFilterComponent;
 
-/** The part of {@code kafka-configs.sh} for users, clients and addresses: their quotas, and users' passwords. */
+/**
+ * The part of {@code kafka-configs.sh} that describes and alters the quotas of users, clients and IP addresses, and
+ * users' SCRAM credentials.
+ */
 record QuotaConfigs(List<ConfigEntity> entities) {
     private static final Pattern CREDENTIAL = Pattern.compile("(?s)(?:iterations=(-1|[0-9]{1,9}),)?password=(.+)");
     private static final int ITERATIONS = 4096;

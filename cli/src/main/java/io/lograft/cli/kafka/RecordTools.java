@@ -14,7 +14,10 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 
-/** The tools that write and read records: the console producer and consumer, and the two that measure. Pure. */
+/**
+ * Implements Kafka's console producer, console consumer and two perf test scripts, by translating their command lines
+ * into Lograft's commands. Pure.
+ */
 final class RecordTools {
     private static final ToolSyntax PRODUCER = new ToolSyntax("kafka-console-producer.sh")
             .values("topic", "property", "reader-config", "command-property", "request-required-acks")
@@ -87,7 +90,7 @@ final class RecordTools {
         return new Translation(line, new MissingTopic(topic), List.of(step(command, Shape.AS_IT_IS)));
     }
 
-    /** Those of a file, and then those of {@code --property}. */
+    /** Merges a file's properties with those of {@code --property}, which take precedence. */
     private static Map<String, String> properties(Optional<String> file, List<String> words, ToolLookups surroundings) {
         Map<String, String> properties = new LinkedHashMap<>();
         file.ifPresent(name -> properties.putAll(ToolSettings.ofFile(name, surroundings)));
@@ -95,7 +98,10 @@ final class RecordTools {
         return properties;
     }
 
-    /** Values stand behind an equals sign, since a separator may look like an option. */
+    /**
+     * Translates the line reader's properties into options. Values follow an equals sign, because a separator may look
+     * like an option.
+     */
     private static void addReaderOptions(ToolLine line, ToolLine.Command command, Map<String, String> reader) {
         boolean hasKeys = ToolSettings.takeFlag(reader, "parse.key", false);
         boolean hasHeaders = ToolSettings.takeFlag(reader, "parse.headers", false);
@@ -247,7 +253,7 @@ final class RecordTools {
                         result -> PerformanceShapes.consumed(result, !line.has("hide-header"), Instant.now())));
     }
 
-    /** Rounds up. */
+    /** Converts milliseconds to whole seconds, rounding up. */
     private static String seconds(String name, String ms) {
         return Long.toString(Math.max(1, (long) Math.ceil(number(name, ms) / 1000)));
     }

@@ -10,7 +10,10 @@ import io.lograft.model.TopicPartition;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** {@code kafka-reassign-partitions.sh}. Pure. */
+/**
+ * Implements {@code kafka-reassign-partitions.sh}, by translating its command line into {@code lograft partition
+ * reassign} commands. Pure.
+ */
 final class ReplicaTools {
     private static final ToolSyntax REASSIGNMENT = new ToolSyntax("kafka-reassign-partitions.sh")
             .flags("generate", "execute", "verify", "cancel", "list")

@@ -21,7 +21,7 @@ final class ResetFile {
         return " *\"?(" + content + ")\"? *";
     }
 
-    /** Lines without a group are for the groups that the command line names. */
+    /** Parses the rows. A row without a group applies to each group on the command line. */
     static List<Row> read(String file, String text, List<String> groups) {
         Set<Row> rows = new LinkedHashSet<>();
         Set<Row> places = new HashSet<>();
@@ -52,7 +52,7 @@ final class ResetFile {
         return cell.startsWith("\"") ? cell.substring(1, cell.length() - 1).replace("\"\"", "\"") : cell.strip();
     }
 
-    /** The cell for a group. */
+    /** Quotes a group id for CSV, if needed. */
     static String quoted(String group) {
         return group.matches("[A-Za-z0-9._-]+") ? group : '"' + group.replace("\"", "\"\"") + '"';
     }

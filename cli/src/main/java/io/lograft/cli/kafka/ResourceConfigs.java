@@ -24,9 +24,9 @@ import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** The part of {@code kafka-configs.sh} for topics, brokers and groups. */
+/** The part of {@code kafka-configs.sh} that describes and alters the settings of topics, brokers and groups. */
 record ResourceConfigs(ConfigEntity entity) {
-    /** Prints the entity's own settings, or all that hold for it. */
+    /** Returns the work that prints the entity's dynamic settings, or all its effective ones. */
     Work description(boolean isAll) {
         return (clients, out) -> {
             if (type() == ConfigResource.Type.TOPIC && !clients.hasKafkaPort()) {
@@ -46,7 +46,7 @@ record ResourceConfigs(ConfigEntity entity) {
         };
     }
 
-    /** For a cluster without a listener for Kafka's clients. */
+    /** Describes topic settings over gRPC, for a cluster without a Kafka listener. */
     private void describeByGrpc(ToolClients clients, boolean isAll, PrintStream out) {
         io.lograft.client.Admin admin = clients.lograft().admin();
         for (String name : entity.name()
@@ -86,7 +86,10 @@ record ResourceConfigs(ConfigEntity entity) {
         return clients.cluster().brokers().stream().map(Node::id).sorted().map(String::valueOf);
     }
 
-    /** Kafka's client would wait a minute for a broker that is not there. */
+    /**
+     * Returns the config resource. It fails at once for a broker that is not live, for which Kafka's client would wait
+     * a minute.
+     */
     private ConfigResource resource(ToolClients clients, String name) {
         if (entity.type().startsWith("broker")
                 && !name.equals(ConfigEntity.DEFAULT)

@@ -38,8 +38,8 @@ import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Opens sockets to Kafka listeners, and signs in on them. Kafka's client does that too, but does not hand its sockets
- * out. Its classes read the settings and renew the tickets here as well. Safe for use by several threads.
+ * Opens SASL-authenticated sockets to Kafka listeners, because Kafka's client does not expose its own. Kafka's classes
+ * still read the settings and renew the tickets. Thread-safe.
  */
 final class SaslDialer implements AutoCloseable {
     private static final int TIMEOUT_MS = 15_000;
@@ -68,7 +68,7 @@ final class SaslDialer implements AutoCloseable {
         }
     }
 
-    /** The caller closes the socket. The address is {@code HOST:PORT}. */
+    /** Connects to {@code HOST:PORT} and authenticates. The caller closes the socket. */
     Socket open(String address) throws IOException {
         Socket socket = new Socket();
         try {

@@ -17,9 +17,11 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Carries the SDK's connections to a Kafka listener, after signing in there by SASL. The commands call gRPC, whose own port
- * takes neither a Kerberos ticket nor anything without TLS. The entrance is a Unix domain socket in a directory that only
- * this user can open, so other users of the machine cannot borrow the sign-in.
+ * Tunnels the CLI's gRPC connections through a Kafka listener, after authenticating there with SASL. The gRPC port
+ * itself accepts neither Kerberos nor authentication without TLS.
+ *
+ * <p>The local end is a Unix domain socket in a directory that only this user can open, so that other users of the
+ * machine cannot use the credentials.
  */
 final class SaslTunnel implements AutoCloseable {
     private final SaslDialer dialer;
@@ -30,10 +32,10 @@ final class SaslTunnel implements AutoCloseable {
     private volatile String lastFailure = "";
 
     /**
-     * Opens the entrance.
+     * Starts listening on the local socket.
      *
      * @param dialer is closed with the tunnel
-     * @param listeners each connection goes to the first of them that answers
+     * @param listeners each connection goes to the first of them that responds
      */
     SaslTunnel(SaslDialer dialer, List<String> listeners, PrintStream err) {
         this.dialer = dialer;
@@ -41,7 +43,7 @@ final class SaslTunnel implements AutoCloseable {
         this.err = err;
         try {
             entrance = Files.createTempDirectory("lograft-").resolve("socket");
-            // For a command that Ctrl-C ends.
+            // Clean up even if Ctrl-C ends the command.
             entrance.getParent().toFile().deleteOnExit();
             entrance.toFile().deleteOnExit();
             server = ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(entrance));
@@ -103,7 +105,7 @@ final class SaslTunnel implements AutoCloseable {
         }
     }
 
-    /** The SDK only sees a closed connection, and tries again and again. */
+    /** Prints a failure unless it repeats the last one. The SDK only sees a closed connection, and keeps retrying. */
     private void report(IOException failure) {
         String text = String.valueOf(failure.getMessage());
         if (server.isOpen() && !text.equals(lastFailure)) {

@@ -61,7 +61,7 @@ record ShareConsumerTool(String topic, String group, AcknowledgeType verdict, Co
                                 !line.has("reject-message-on-error"))));
     }
 
-    /** As in Kafka, -1 stands for no limit. */
+    /** Parses a limit option. As in Kafka, -1 means no limit. */
     private static long limit(ToolLine line, String name) {
         return TransactionTool.number(line, name, -1, Long.MAX_VALUE)
                 .filter(number -> number >= 0)

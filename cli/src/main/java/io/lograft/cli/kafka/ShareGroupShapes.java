@@ -19,7 +19,7 @@ import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 
-/** Prints as {@code kafka-share-groups.sh} does. Pure. */
+/** Formats the output of {@code kafka-share-groups.sh} as Kafka does. Pure. */
 record ShareGroupShapes(boolean isVerbose) {
     private static final Set<String> VERBOSE_COLUMNS =
             Set.of("LEADER-EPOCH", "MEMBER-EPOCH", "GROUP-EPOCH", "ASSIGNMENT-EPOCH");
@@ -27,7 +27,7 @@ record ShareGroupShapes(boolean isVerbose) {
     private static final Comparator<TopicPartition> IN_ORDER =
             Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
-    /** Only the groups in these states, or all if none is named. */
+    /** Lists the groups in these states, or all groups if no state is given. */
     static String listed(List<GroupListing> groups, boolean isWithState, List<String> states) {
         Stream<List<Object>> rows = groups.stream()
                 .map(group -> List.<Object>of(
@@ -82,7 +82,7 @@ record ShareGroupShapes(boolean isVerbose) {
                                         assignment(member.assignment().topicPartitions()))));
     }
 
-    /** {@code orders:0,1;payments:0}. */
+    /** Formats an assignment like {@code orders:0,1;payments:0}. */
     private static String assignment(Set<TopicPartition> partitions) {
         Map<String, String> numbers = partitions.stream()
                 .sorted(IN_ORDER)

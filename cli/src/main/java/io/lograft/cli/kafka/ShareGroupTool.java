@@ -20,7 +20,7 @@ import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
-/** {@code kafka-share-groups.sh}, by Kafka's admin client. */
+/** Implements {@code kafka-share-groups.sh} with Kafka's admin client. */
 final class ShareGroupTool {
     private static final ToolSyntax SYNTAX = new ToolSyntax("kafka-share-groups.sh")
             .flags("list", "describe", "delete", "reset-offsets", "delete-offsets")
@@ -65,7 +65,10 @@ final class ShareGroupTool {
                 .toList();
     }
 
-    /** A group that fails stops no other. The first failure ends the command, and the others are notes. */
+    /**
+     * Runs the action for every selected group, even if some fail. It throws the first failure at the end, and prints
+     * the others as notes.
+     */
     private static Translation.Work each(ToolLine line, OfGroup work) {
         boolean isOfAll = line.action("group", "all-groups").equals("all-groups");
         return (clients, out) -> {
@@ -118,7 +121,7 @@ final class ShareGroupTool {
         return await(admin.describeShareGroups(List.of(group)).describedGroups().get(group));
     }
 
-    /** A partition on which the group has not started has the value null. */
+    /** Returns a share group's offsets. The value is null for a partition on which the group has not started. */
     static Map<TopicPartition, SharePartitionOffsetInfo> offsets(Admin admin, String group) {
         return await(admin.listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()))
                 .partitionsToOffsetInfo(group));

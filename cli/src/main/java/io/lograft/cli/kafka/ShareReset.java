@@ -21,7 +21,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 record ShareReset(List<String> topics, Target target) {
 
-    /** Where the partitions go. */
+    /** The target of the reset. */
     sealed interface Target {}
 
     private record Position(OffsetSpec spec) implements Target {}
@@ -65,7 +65,7 @@ record ShareReset(List<String> topics, Target target) {
         }
     }
 
-    /** In the order of topics and partitions. As in Kafka, an offset outside its log is moved to the nearer end. */
+    /** Returns the new offsets, sorted by topic and partition. As in Kafka, they are clamped to the log's range. */
     Map<TopicPartition, Long> offsets(Admin admin, String group) {
         Map<TopicPartition, Long> listed = new HashMap<>();
         Set<TopicPartition> partitions;

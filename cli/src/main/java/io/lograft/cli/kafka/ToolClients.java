@@ -30,9 +30,9 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * The clients of one run of a tool, made when they are first used. The command line may name a broker's gRPC port or
- * its port for Kafka's clients: the latter serves both protocols, and the former tells where the latter is. For one
- * thread.
+ * Lazily creates the SDK and Kafka clients for one run of a Kafka-compatible tool. The bootstrap address may be a Kafka
+ * listener, which serves both protocols, or a gRPC port, through which the Kafka listener is discovered. Not
+ * thread-safe.
  */
 final class ToolClients implements AutoCloseable {
     private static final String PROTOCOL = "security.protocol";
@@ -45,10 +45,10 @@ final class ToolClients implements AutoCloseable {
     private Lograft lograft;
     private Admin admin;
     private boolean isSearched;
-    /** Null unless the search has found one. */
+    /** The Kafka listener, or null if none has been found. */
     private Answer answer;
 
-    /** A listener for Kafka's clients, and what it said about the cluster. */
+    /** A Kafka listener's address, and its Metadata response. */
     private record Answer(String address, MetadataResponse cluster) {}
 
     ToolClients(ToolLine line, Map<String, String> environment, PrintStream err) {
@@ -57,7 +57,7 @@ final class ToolClients implements AutoCloseable {
         this.environment = environment;
     }
 
-    /** By the client's settings; if they name no protocol, by the environment. */
+    /** Returns the credentials from the client settings, or from the environment if those name no security protocol. */
     Credentials credentials() {
         if (credentials == null) {
             credentials = switch (protocol()) {
@@ -76,7 +76,10 @@ final class ToolClients implements AutoCloseable {
         return credentials;
     }
 
-    /** Kafka's client signs in first. It names the cause of a refusal, and finds the other brokers for a failover. */
+    /**
+     * Opens a SASL tunnel. Kafka's client authenticates first, because it reports why authentication fails, and
+     * discovers the other brokers for failover.
+     */
     private Credentials throughTunnel() {
         KafkaCredentials.checkSasl(line.settings());
         Answer found = first(given(), Optional.empty())
@@ -130,7 +133,7 @@ final class ToolClients implements AutoCloseable {
         return admin;
     }
 
-    /** Kafka's share consumer, with these settings above the user's. The caller closes it. */
+    /** Creates Kafka's share consumer. These settings override the user's. The caller closes it. */
     ShareConsumer<byte[], byte[]> shareConsumer(Map<String, String> own) {
         Map<String, Object> settings = kafkaSettings();
         settings.put("bootstrap.servers", answer().address());
@@ -194,7 +197,10 @@ final class ToolClients implements AutoCloseable {
         return answer;
     }
 
-    /** An advertised address such as localhost may lead to another cluster from here, so the id is compared. */
+    /**
+     * Returns the first address that responds. It checks the cluster id, because an advertised address such as
+     * localhost may lead to another cluster.
+     */
     private Optional<Answer> first(List<String> addresses, Optional<String> clusterId) {
         return addresses.stream()
                 .filter(address -> address.matches(".*:[0-9]{1,5}") && Utils.getHost(address) != null)
@@ -208,7 +214,7 @@ final class ToolClients implements AutoCloseable {
         try (KafkaPort port = port(address)) {
             return Optional.of(new Answer(address, port.metadata(List.of())));
         } catch (IOException noKafkaPort) {
-            // If no other address answers either, the SDK is asked, and its failure names the cause.
+            // If no other address responds either, the SDK is tried, and its failure names the cause.
             return Optional.empty();
         }
     }
@@ -227,7 +233,7 @@ final class ToolClients implements AutoCloseable {
         return settings;
     }
 
-    /** Waits for an answer of Kafka's admin client, and throws its KafkaException. */
+    /** Waits for a result of Kafka's admin client, and rethrows its KafkaException. */
     static <T> T await(KafkaFuture<T> future) {
         try {
             return future.toCompletionStage().toCompletableFuture().join();

@@ -8,13 +8,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A command line of one of Kafka's tools, read.
+ * The parsed command line of a Kafka-compatible tool.
  *
- * @param tool its name
- * @param options with the values of each, in order; a flag has an empty one for each time that it was given
- * @param plain the words that belong to no option
- * @param settings of Kafka's client, from a file and from options
- * @param notes for the user; a translation adds its own
+ * @param tool the tool's name
+ * @param options the values of each option, in order; a flag has one empty value for each occurrence
+ * @param plain the arguments that belong to no option
+ * @param settings the Kafka client settings, from a file and from options
+ * @param notes messages for the user; a translation adds its own
  */
 record ToolLine(
         String tool,
@@ -71,12 +71,12 @@ record ToolLine(
         return values.stream().reduce((former, later) -> later);
     }
 
-    /** The same of one that has to be there. */
+    /** Returns the value of a required option, or throws if it is missing. */
     String needed(String... names) {
         return one(names).orElseThrow(() -> new WrongToolUsageException(tool + " needs --" + names[0]));
     }
 
-    /** The one of these that is given; each of them is something else to do. */
+    /** Returns which of these actions is given. Throws unless there is exactly one. */
     String action(String... names) {
         List<String> given = Stream.of(names).filter(this::has).toList();
         if (given.size() != 1) {
@@ -85,7 +85,10 @@ record ToolLine(
         return given.get(0);
     }
 
-    /** Beside this option the others narrow nothing and ask for no change, so they are dropped with a note. */
+    /**
+     * If this option is present, drops the harmless ones with a note. They must neither restrict the command nor
+     * request a change.
+     */
     void ignoreWith(String option, String... harmless) {
         for (String name : harmless) {
             if (has(option) && options.remove(name) != null) {
@@ -94,7 +97,7 @@ record ToolLine(
         }
     }
 
-    /** Refuses all options but these, which are those that the action heeds. */
+    /** Rejects all options except the action, the common options and these. */
     void only(String action, String... heeded) {
         for (String name : options.keySet()) {
             if (!name.equals(action)
@@ -121,12 +124,12 @@ record ToolLine(
                 .map(brokers -> brokers.replaceAll("[\\w-]+://", "").strip());
     }
 
-    /** A command of ours, which asks the brokers that are named here. */
+    /** Starts a Lograft command line with the same bootstrap brokers. */
     Command command(String... words) {
         return new Command(new ArrayList<>()).with("--bootstrap", bootstrap()).with(words);
     }
 
-    /** A command line that grows. */
+    /** A builder of a Lograft command line. */
     record Command(List<String> words) {
         Command with(String... more) {
             words.addAll(List.of(more));

@@ -3,7 +3,8 @@ package io.lograft.cli.kafka;
 import java.util.List;
 
 /**
- * The facts that a translation may have to look up, as Kafka's tools take patterns of names and files of partitions.
+ * Lists topics and groups, and reads files, for the otherwise pure code that translates a Kafka tool's command line.
+ * The tools accept name patterns and files of partitions.
  */
 interface ToolLookups {
     /** Names of all topics there are. */

@@ -14,7 +14,7 @@ final class ToolSettings {
         return ofText(surroundings.read(file), file);
     }
 
-    /** The same of its text; the name of the file is for messages. */
+    /** Parses the text of a properties file. The file name is for error messages. */
     static Map<String, String> ofText(String text, String file) {
         try {
             return SettingsText.properties(text);
@@ -23,7 +23,7 @@ final class ToolSettings {
         }
     }
 
-    /** A later word counts more than an earlier one. */
+    /** Parses {@code KEY=VALUE} arguments. A later one overrides an earlier one. */
     static Map<String, String> ofWords(List<String> words) {
         Map<String, String> settings = new LinkedHashMap<>();
         for (String word : words) {

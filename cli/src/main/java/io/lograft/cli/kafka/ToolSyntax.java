@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The options of one tool, and how its users may write them: {@code --name value}, {@code --name=value}, with one dash,
- * and any beginning of a name that no other one has. Pure; made once, and not changed afterwards.
+ * Declares and parses the options of one Kafka-compatible tool. It accepts {@code --name value}, {@code --name=value},
+ * a single dash, and any unambiguous prefix of a name. Pure; built once, and not changed afterwards.
  */
 final class ToolSyntax {
     static final String NO_CONTROLLERS = "give the address of a broker by --bootstrap-server";
@@ -38,7 +38,7 @@ final class ToolSyntax {
     private boolean isReadOnly;
     private String wordsOption;
 
-    /** Knows the options that all tools have. */
+    /** Creates a parser with the options that all tools share. */
     ToolSyntax(String tool) {
         this.tool = tool;
         flags("help");
@@ -170,8 +170,8 @@ final class ToolSyntax {
     }
 
     /**
-     * A word without an option may be a second topic, a second setting, or the "false" after a flag. It is ignored only
-     * by a command that changes nothing, and only if it is neither of the last two.
+     * Checks an argument that belongs to no option. It may be a second topic, a second setting, or the "false" after a
+     * flag. Only a read-only command ignores it, and only if it is neither of the last two.
      */
     private void checkStray(String word, ToolLine line) {
         boolean changesNothing = isReadOnly
@@ -190,7 +190,7 @@ final class ToolSyntax {
         return next != null && !isOption(next);
     }
 
-    /** The whole name of an option. */
+    /** Expands a prefix to the option's full name. */
     private String find(String written) {
         if (options.containsKey(written)) {
             return written;
@@ -205,7 +205,7 @@ final class ToolSyntax {
         return begun.get(0);
     }
 
-    /** One line with all that is taken. */
+    /** Returns one line that lists the supported options. */
     String usage() {
         return tool + " takes "
                 + names(options.entrySet().stream()

@@ -6,12 +6,12 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
-/** The topics that a command line names, by name or by pattern. */
+/** Resolves the topic name or pattern on a Kafka tool's command line to a list of topics. */
 record TopicChoice(ToolLine line, ToolLookups surroundings) {
     /** The characters of a topic's name; anything else in one makes it a pattern. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]+");
 
-    /** Those of {@code --topic}; all without it. */
+    /** Returns the topics that match {@code --topic}, or all topics without that option. */
     List<String> names() {
         Optional<String> asked = line.one("topic");
         return asked.isEmpty() ? all() : matching(asked.get());
@@ -38,7 +38,7 @@ record TopicChoice(ToolLine line, ToolLookups surroundings) {
                 || !(line.has("exclude-internal") || line.has("exclude-internal-topics"));
     }
 
-    /** Kafka takes commas between alternatives. */
+    /** Compiles a topic pattern, in which commas separate alternatives, as in Kafka. */
     static Pattern pattern(String text) {
         try {
             return Pattern.compile(text.strip().replace(',', '|'));

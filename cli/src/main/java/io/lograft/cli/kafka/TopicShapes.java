@@ -16,7 +16,10 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Prints the results of our topic commands as Kafka's tools do, which scripts read by awk. Pure. */
+/**
+ * Formats the results of the {@code topic} commands exactly as Kafka's tools do, because scripts parse that output.
+ * Pure.
+ */
 final class TopicShapes {
     /** Each tests a partition, with the minimum of in-sync replicas of its topic. */
     private static final Map<String, BiPredicate<Partition, Integer>> CONDITIONS = Map.of(
@@ -85,7 +88,7 @@ final class TopicShapes {
                 + "\n";
     }
 
-    /** Every topic has a flush mode. The usual one is left out, since scripts copy these settings to a Kafka. */
+    /** Formats a topic's settings. The default flush mode is omitted, because scripts copy these settings to Kafka. */
     private static String configs(TopicJson.Described topic) {
         return topic.configs().entrySet().stream()
                 .map(config -> config.getKey() + "=" + TerminalText.escapeLine(config.getValue()))
@@ -93,7 +96,10 @@ final class TopicShapes {
                 .collect(Collectors.joining(","));
     }
 
-    /** Every topic has a minimum of in-sync replicas, so the usual one is no override. */
+    /**
+     * Returns whether a topic overrides a setting. Every topic has {@code min.insync.replicas}, so its default value
+     * does not count.
+     */
     private static boolean hasOverrides(TopicJson.Described topic) {
         int replicas = topic.partitions().get(0).replicas().size();
         return !configs(topic).matches("|min[.]insync[.]replicas=(2|" + Math.min(2, replicas) + ")");
@@ -162,7 +168,7 @@ final class TopicShapes {
                 + "\n";
     }
 
-    /** Brokers with commas between. */
+    /** Joins broker ids with commas. */
     static String list(List<Integer> brokers) {
         return brokers.stream().map(String::valueOf).collect(Collectors.joining(","));
     }

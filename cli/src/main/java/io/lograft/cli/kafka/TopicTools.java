@@ -15,7 +15,10 @@ import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.errors.TopicExistsException;
 
-/** {@code kafka-topics.sh}. */
+/**
+ * Implements {@code kafka-topics.sh}, by translating its command line into {@code lograft topic} commands or admin
+ * calls.
+ */
 final class TopicTools {
     private static final ToolSyntax TOPICS = new ToolSyntax("kafka-topics.sh")
             .flags("create", "list", "describe", "alter", "delete", "if-not-exists", "if-exists", "exclude-internal")
@@ -159,7 +162,9 @@ final class TopicTools {
                 : Translation.of(line, steps);
     }
 
-    /** The assignment lists all partitions, and only its new ones count. */
+    /**
+     * Adds partitions with an explicit assignment. The assignment lists all partitions, but only its new ones are used.
+     */
     private static Translation.Work placedPartitions(ToolLine line, List<String> names) {
         List<List<Integer>> replicas = assignment(line);
         if (!line.needed("partitions").equals(Integer.toString(replicas.size()))) {

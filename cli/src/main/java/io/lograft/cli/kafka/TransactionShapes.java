@@ -15,7 +15,7 @@ import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.common.TopicPartition;
 
-/** The tables of {@code kafka-transactions.sh}, with Kafka's columns. Pure. */
+/** Formats the tables of {@code kafka-transactions.sh}, with Kafka's columns. Pure. */
 final class TransactionShapes {
     private static final String NONE = "None";
 

@@ -13,7 +13,10 @@ import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.common.TopicPartition;
 
-/** {@code kafka-transactions.sh}. It shows producers as Kafka's protocol has them, so it uses Kafka's admin client. */
+/**
+ * Implements {@code kafka-transactions.sh}. It uses Kafka's admin client, because it shows producers as Kafka's
+ * protocol describes them.
+ */
 final class TransactionTool {
     private static final ToolSyntax SYNTAX = new ToolSyntax("kafka-transactions.sh")
             .withSubcommand()
@@ -125,7 +128,10 @@ final class TransactionTool {
         };
     }
 
-    /** As in Kafka this fences the producer, which {@code lograft transaction abort} does not. */
+    /**
+     * Force-terminates a transaction. As in Kafka this fences the producer, which {@code lograft transaction abort}
+     * does not.
+     */
     private static Translation.Work terminate(ToolLine line) {
         line.only("forceTerminateTransaction", "transactional-id");
         String id = line.needed("transactional-id");
@@ -140,7 +146,7 @@ final class TransactionTool {
                 .activeProducers();
     }
 
-    /** Kafka's client would look for the leader of an unknown partition until its timeout. */
+    /** Fails at once for an unknown partition, whose leader Kafka's client would look for until its timeout. */
     static void checkExists(Admin admin, TopicPartition partition) {
         String topic = partition.topic();
         int count = await(admin.describeTopics(List.of(topic)).topicNameValues().get(topic))

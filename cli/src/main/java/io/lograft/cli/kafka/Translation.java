@@ -8,10 +8,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * What stands for a command line of one of Kafka's tools.
+ * A Kafka tool's command line, translated into the client calls and Lograft commands that execute it.
  *
- * @param work done first, by a client
- * @param steps Lograft commands, run one after the other; one that fails stops no other
+ * @param work direct client calls, which run first
+ * @param steps Lograft commands, run in order; a failed one does not stop the others
  */
 record Translation(ToolLine line, Work work, List<Step> steps) {
     /** Work that no command of ours does. */
@@ -37,27 +37,27 @@ record Translation(ToolLine line, Work work, List<Step> steps) {
 
     /** How a command's output is printed. */
     sealed interface Shape {
-        /** As it comes, also while the command goes on. */
+        /** Prints the output unchanged, while the command runs. */
         Shape AS_IT_IS = new AsItIs();
 
-        /** Not at all: Kafka's tool says nothing where all is well. */
+        /** Prints nothing, because Kafka's tool is silent on success. */
         Shape NOTHING = new Sentence("");
 
         /** See {@link #AS_IT_IS}. */
         record AsItIs() implements Shape {}
 
         /**
-         * From the command's result, at the end.
+         * Formats the command's result once it has finished.
          *
-         * @param print for the standard output
-         * @param aside for the other one
+         * @param print returns the text for standard output
+         * @param aside returns the text for standard error
          */
         record Whole(Function<Result, String> print, Function<Result, String> aside) implements Shape {}
 
         /** A fixed text, if the command succeeds. */
         record Sentence(String text) implements Shape {}
 
-        /** Record by record. */
+        /** Formats each consumed record. */
         record Records(ConsoleFormat format) implements Shape {}
     }
 
@@ -77,12 +77,12 @@ record Translation(ToolLine line, Work work, List<Step> steps) {
         return new Step(List.copyOf(command.words()), shape, Optional.empty());
     }
 
-    /** A command whose result is printed by this. */
+    /** Creates a step whose result is formatted for standard output. */
     static Step step(ToolLine.Command command, Function<Result, String> print) {
         return step(command, print, result -> "");
     }
 
-    /** The same, with something for the standard error, too. */
+    /** Creates a step whose result is formatted for both standard output and standard error. */
     static Step step(ToolLine.Command command, Function<Result, String> print, Function<Result, String> aside) {
         return step(command, new Shape.Whole(print, aside));
     }

@@ -1,7 +1,8 @@
 package io.lograft.cli.kafka;
 
 /**
- * A command line that makes no sense, or asks for a missing feature; the message is one line for a person.
+ * Thrown when a Kafka tool's command line is invalid, or uses an unsupported feature. The message is one line for the
+ * user.
  */
 final class WrongToolUsageException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -17,7 +18,7 @@ final class WrongToolUsageException extends RuntimeException {
         this.isHelp = isHelp;
     }
 
-    /** Not wrong, but nothing to run either: the user asks for help. */
+    /** Creates the exception that carries the usage text for {@code --help}, which is no error. */
     static WrongToolUsageException help(String usage) {
         return new WrongToolUsageException(usage, true);
     }

@@ -13,7 +13,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kubernetes add-voters}. */
+/**
+ * {@code kubernetes add-voters}: waits for the StatefulSet's rollout, and then grows the metadata quorum to the given
+ * size.
+ */
 @Command(
         name = "add-voters",
         description = {

@@ -108,7 +108,10 @@ final class CertificateSecrets {
         writeIfChanged(secret, stored, wanted);
     }
 
-    /** Leaves the stored pair in the scratch directory. */
+    /**
+     * Returns whether the stored certificate is from this CA, covers the hosts and is not due for renewal. It leaves
+     * the certificate and key in the scratch directory.
+     */
     private boolean isCurrent(Map<String, String> stored, String own, Issuer issuer, List<String> hosts)
             throws IOException {
         if (!stored.containsKey(own + CERTIFICATE) || !stored.containsKey(own + KEY)) {

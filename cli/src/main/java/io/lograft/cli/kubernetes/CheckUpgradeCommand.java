@@ -16,7 +16,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kubernetes check-upgrade}. */
+/**
+ * {@code kubernetes check-upgrade}: fails a Helm upgrade that would remove a broker that is not decommissioned, or stop
+ * a broker while another is down.
+ */
 @Command(
         name = "check-upgrade",
         description = {
@@ -69,7 +72,9 @@ final class CheckUpgradeCommand extends KubernetesVerb {
         return Result.of(new Resizing(present, wanted), "the change is safe");
     }
 
-    /** Returns what still speaks against removing the pods. */
+    /**
+     * Decommissions the leaving brokers if that was requested, and returns the remaining risks of removing their pods.
+     */
     private List<String> prepareShrinking(CliContext context, Admin admin, int present) throws InterruptedException {
         List<ClusterDescription.Broker> brokers = admin.describeCluster().brokers();
         if (!decommissions) {

@@ -15,7 +15,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kubernetes certificates}. */
+/**
+ * {@code kubernetes certificates}: issues and renews the TLS certificates of brokers and users, and stores them with
+ * their CA in Kubernetes secrets.
+ */
 @Command(
         name = "certificates",
         description = {

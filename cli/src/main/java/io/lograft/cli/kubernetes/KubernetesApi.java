@@ -31,8 +31,8 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * The few calls to the API server of Kubernetes that the chart's steps make from within a pod. A client library would add
- * more to the image than all commands together. Nothing is retried here, as Kubernetes runs a failed step again.
+ * A minimal client of the Kubernetes API server, for the commands that the Helm chart runs in pods. A client library
+ * would add more to the image than all commands together. It does not retry, because Kubernetes reruns a failed step.
  */
 final class KubernetesApi implements SecretStore {
     private static final int TIMEOUT_MS = 30_000;
@@ -43,7 +43,9 @@ final class KubernetesApi implements SecretStore {
     private final Path token;
 
     private final SSLSocketFactory tls;
-    /** As they were read. Each has its version, by which the server refuses to overwrite a newer one. */
+    /**
+     * The secrets as last read or written. Each carries its version, so the server refuses to overwrite a newer one.
+     */
     private final Map<String, JsonObject> secrets = new HashMap<>();
 
     private KubernetesApi(String server, String namespace, Path token, SSLSocketFactory tls) {
@@ -96,7 +98,7 @@ final class KubernetesApi implements SecretStore {
         return member(object, path).map(JsonElement::getAsInt).orElse(0);
     }
 
-    /** False also for a pod that is missing, or is being deleted. */
+    /** Returns whether a pod is ready. A missing or terminating pod is not. */
     boolean isReady(String pod) throws IOException {
         return call("GET", inNamespace("pods/" + pod), Optional.empty())
                 .filter(found -> member(found, "metadata", "deletionTimestamp").isEmpty())

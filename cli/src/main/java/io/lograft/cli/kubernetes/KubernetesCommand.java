@@ -3,7 +3,7 @@ package io.lograft.cli.kubernetes;
 import io.lograft.cli.NounCommand;
 import picocli.CommandLine.Command;
 
-/** {@code lograft kubernetes}. */
+/** {@code kubernetes …}: the CLI commands that the Helm chart runs in its init containers and jobs. */
 @Command(
         name = "kubernetes",
         description = "Steps that the Helm chart runs in its pods.",

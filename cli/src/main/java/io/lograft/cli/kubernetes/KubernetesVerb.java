@@ -9,7 +9,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** A verb of {@code kubernetes}, which acts as a service account. */
+/**
+ * The superclass of the {@code kubernetes} subcommands. It gives them an API client that authenticates as a service
+ * account.
+ */
 abstract class KubernetesVerb implements Callable<Integer> {
     @Spec
     private CommandSpec spec;

@@ -15,7 +15,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kubernetes prepare-pod}. All pods of a StatefulSet mount the same volumes, so each has to pick its own files. */
+/**
+ * {@code kubernetes prepare-pod}: writes a broker's configuration and security directory before it starts. All pods of
+ * a StatefulSet mount the same volumes, so each has to pick its own files.
+ */
 @Command(
         name = "prepare-pod",
         description = "Write a broker's own broker.properties and security directory, before it starts in its pod.",

@@ -3,7 +3,7 @@ package io.lograft.cli.kubernetes;
 import java.io.IOException;
 import java.util.Map;
 
-/** The secrets of one namespace, each a set of text files. */
+/** Reads and writes the Kubernetes secrets of one namespace, each a set of text files. */
 interface SecretStore {
     /** The files by their names; none if there is no such secret. */
     Map<String, String> read(String secret) throws IOException;

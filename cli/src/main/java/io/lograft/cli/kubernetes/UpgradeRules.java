@@ -5,7 +5,10 @@ import io.lograft.model.Amount;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Says why a change of the StatefulSet would harm the cluster. Each list is empty if it would not. */
+/**
+ * Checks whether scaling down or restarting the brokers' StatefulSet would harm the cluster. Each check returns its
+ * reasons, or an empty list if the change is safe.
+ */
 final class UpgradeRules {
     private UpgradeRules() {}
 
@@ -25,7 +28,10 @@ final class UpgradeRules {
         return troubles;
     }
 
-    /** For brokers that were just emptied. A change of their votes may not be known to the answering broker yet. */
+    /**
+     * Checks only that the leaving brokers hold no replicas. Use it right after decommissioning, when the responding
+     * broker may not know of the voter changes yet.
+     */
     static List<String> againstLosingReplicas(List<ClusterDescription.Broker> brokers, int from, int to) {
         return leaving(brokers, from, to).stream()
                 .filter(broker -> broker.replicaCount() > 0)

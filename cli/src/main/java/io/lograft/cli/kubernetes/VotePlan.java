@@ -5,16 +5,16 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The changes that fit the metadata quorum to a StatefulSet. A plan follows from the present voters alone, so one that was
- * interrupted is continued by the next. Pure.
+ * The voters to add and remove so that the metadata quorum fits a resized StatefulSet. A plan depends only on the
+ * current voters, so the next run continues an interrupted one. Pure.
  *
- * @param added the brokers that get a vote. They come first, so the quorum never has fewer voters than in the end
- * @param removed the brokers that lose theirs, in this order
+ * @param added the brokers that become voters. They come first, so the quorum never has fewer voters than at the end
+ * @param removed the voters to remove, in this order
  */
 record VotePlan(List<Integer> added, List<Integer> removed) {
     private static final VotePlan NONE = new VotePlan(List.of(), List.of());
 
-    /** Gives votes to the lowest brokers until there are so many voters. It takes no vote away. */
+    /** Plans to add the brokers with the lowest ids until there are this many voters. It removes none. */
     static VotePlan toGrow(List<Integer> voters, int wanted) {
         List<Integer> added = IntStream.range(0, wanted)
                 .boxed()
@@ -25,8 +25,8 @@ record VotePlan(List<Integer> added, List<Integer> removed) {
     }
 
     /**
-     * Leaves so many voters among the brokers that stay. If no leaving broker votes, the quorum stays as it is. Those brokers
-     * lose their votes last, so that the next plan still finds a reason to go on.
+     * Plans for this many voters among the remaining brokers, or no change if no leaving broker is a voter. Leaving
+     * voters are removed last, so that a rerun after an interruption still continues.
      */
     static VotePlan toShrink(List<Integer> voters, List<Integer> leaving, int wanted) {
         List<Integer> staying =

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** Carries out a {@link VotePlan}, as {@code metadata add-voter} and {@code metadata remove-voter} would. */
+/** Adds and removes metadata quorum voters according to a {@link VotePlan}, for the Helm chart. */
 record VoteTransfer(CliContext context, Admin admin) {
     private static final Duration CHANGE_MAX = Duration.ofMinutes(5);
 
@@ -28,7 +28,10 @@ record VoteTransfer(CliContext context, Admin admin) {
         }
     }
 
-    /** An attempt whose answer was lost may have made the change, which the refusal {@code madeAlready} tells. */
+    /**
+     * Makes one voter change, with retries. The error {@code madeAlready} counts as success, because an attempt whose
+     * response was lost may have made the change.
+     */
     private static void change(int id, BiConsumer<Integer, Duration> call, ErrorCode madeAlready)
             throws InterruptedException {
         Patience patience = new Patience(CHANGE_MAX);

@@ -4,8 +4,8 @@ import io.lograft.client.LograftException;
 import org.HdrHistogram.Histogram;
 
 /**
- * Counts the records that were acknowledged, with their latencies, and those that failed. One thread at a time may
- * count. Any thread may read the two counts, and the rest once the last record has its outcome.
+ * Counts a load test's acknowledged and failed records, and keeps a latency histogram. One thread at a time may count.
+ * Any thread may read the two counts, and the rest once the last record has its outcome.
  */
 public final class AckTally {
     private static final int SIGNIFICANT_DIGITS = 3;

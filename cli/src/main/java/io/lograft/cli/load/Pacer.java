@@ -3,8 +3,8 @@ package io.lograft.cli.load;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Sends each record of a run when it is due. At a target rate the times are fixed beforehand (open loop): a cluster that stalls
- * delays sending, but not the times that latency is measured from.
+ * Sends a load test's records at a target rate. Send times are scheduled in advance (open loop), so a stalled cluster
+ * delays sending, but not the times from which latency is measured.
  */
 public final class Pacer {
     private static final long SPIN_NS = 100_000;

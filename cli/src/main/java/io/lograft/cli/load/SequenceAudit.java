@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * Checks numbered records as they come back: each once, and in the order of their numbers within a lane, which is a
- * partition or a key. Pure; not thread-safe. One bit of memory a record.
+ * Verifies that a load test's numbered records are consumed exactly once, and in order within each lane (a partition or
+ * a key). It uses one bit for each record. Pure; not thread-safe.
  */
 public final class SequenceAudit {
     private final BitSet seen = new BitSet();
@@ -22,7 +22,10 @@ public final class SequenceAudit {
         return true;
     }
 
-    /** Takes the next number of a lane; returns the highest so far, which is another one if this is out of order. */
+    /**
+     * Records the next number of a lane, and returns the lane's highest so far. A result other than the argument means
+     * out of order.
+     */
     public int follow(int lane, int number) {
         if (lane >= highestOfLane.length) {
             highestOfLane = Arrays.copyOf(highestOfLane, 2 * lane + 1);

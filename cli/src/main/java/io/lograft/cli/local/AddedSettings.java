@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds the lines that a person has added to the configuration of a local broker, so that the next start keeps them. */
+/** Edits the text of a local broker's properties file, and preserves the lines that the user has added. */
 final class AddedSettings {
     private AddedSettings() {}
 

@@ -79,7 +79,10 @@ public final class LocalCluster {
         return openOrCreate(directory, brokerCount, port, OptionalInt.empty());
     }
 
-    /** As the other, with the port of broker 1 for Kafka's protocol: 0 for none, empty for the present or usual one. */
+    /**
+     * Opens or creates a cluster with this Kafka port for broker 1: 0 for none, or empty for the current or default
+     * one.
+     */
     public static LocalCluster openOrCreate(Path directory, int brokerCount, int port, OptionalInt kafkaPort)
             throws IOException {
         Optional<LocalCluster> existing = find(directory);
@@ -202,7 +205,7 @@ public final class LocalCluster {
     }
 
     /**
-     * Starts the brokers that do not run, and returns once all brokers are ready; says which of them it started.
+     * Starts the stopped brokers, waits until all brokers are ready, and returns the ids of those it started.
      *
      * @param timeout how long to wait while no broker makes progress
      */
@@ -214,7 +217,7 @@ public final class LocalCluster {
                 started.add(id);
             }
         }
-        // A start that was refused leaves nothing behind that another --port would not fit to.
+        // The state is written after the port checks, so a refused start can be retried with another --port.
         Files.createDirectories(layout.directory());
         Files.writeString(
                 layout.directory().resolve(STATE_FILE),
@@ -242,7 +245,7 @@ public final class LocalCluster {
         return running;
     }
 
-    /** Kills a broker at once, as {@code kill -9} does; says the number of the process that was. */
+    /** Kills a broker with SIGKILL, and returns its process id. */
     public long kill(int brokerId) throws IOException, InterruptedException {
         ProcessHandle process = process(checked(brokerId))
                 .orElseThrow(() -> new CliFailure("UNAVAILABLE", "broker " + brokerId + " does not run"));
@@ -279,7 +282,7 @@ public final class LocalCluster {
         return all;
     }
 
-    /** Makes the certificates that brokers start with from now on, unless there are some. */
+    /** Enables security for all later starts by creating the certificates, unless they exist. */
     void secure() throws IOException {
         if (security().isPresent()) {
             return;
@@ -301,7 +304,7 @@ public final class LocalCluster {
         return Optional.of(layout.security()).filter(SecurityDirectory::exists).map(SecurityDirectory::root);
     }
 
-    /** With which a client may do everything here. */
+    /** Returns the administrator's credentials. */
     public Credentials credentials() {
         return security().map(Credentials::of).orElseGet(Credentials::none);
     }
@@ -337,7 +340,10 @@ public final class LocalCluster {
         }
     }
 
-    /** Gives all brokers these settings of remote storage. The URL is for good; the others may change while they are stopped. */
+    /**
+     * Configures remote storage for all brokers. The URL cannot change later; the other settings can, while the brokers
+     * are stopped.
+     */
     public void useRemoteStorage(Map<String, String> settings) throws IOException {
         Map<String, String> present = layout.remoteStorage();
         String url = settings.get(RemoteSettingTable.REMOTE_URL.key());
@@ -479,9 +485,7 @@ public final class LocalCluster {
         return reason.startsWith("error:") ? reason : reason + " (more in " + layout.outputFile(brokerId) + ")";
     }
 
-    /**
-     * The line of a broker's output that says why it ended: its last words, or the innermost cause of a stack trace.
-     */
+    /** Finds why a broker exited in its output: its final error line, or the innermost cause of a stack trace. */
     static String reason(List<String> output) {
         Optional<String> error = last(LAST_WORDS, output).stream()
                 .filter(line -> line.startsWith("error:"))

@@ -23,10 +23,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * How a cluster on this machine is laid out: from three numbers. Brokers are numbered from 1. At most five of
- * them, the first ones, carry the metadata.
+ * Computes the directories, addresses and broker configurations of a {@code local start} cluster. Brokers are numbered
+ * from 1, and the first ones, at most five, are voters.
  *
- * @param directory where everything of the cluster lies; absolute
+ * @param directory the cluster's root directory; absolute
  * @param ports its ports
  * @param brokerCount number of brokers
  */

@@ -12,7 +12,10 @@ import java.util.stream.IntStream;
  *     #USUAL}
  */
 record PortLayout(int base, int kafkaBase) {
-    /** Kafka's own port where the gRPC port is the usual one, too; else the one after the HTTP port of each broker. */
+    /**
+     * Selects the default Kafka ports: from 9092 on if the gRPC port is the default too, and otherwise the one after
+     * each broker's HTTP port.
+     */
     static final int USUAL = -1;
 
     private static final int GRPC_USUAL = 7400;
@@ -41,12 +44,12 @@ record PortLayout(int base, int kafkaBase) {
         return grpc(brokerId) + 2;
     }
 
-    /** Empty if there is no such port, or if it is among those that were chosen for Kafka's protocol. */
+    /** Returns the schema registry's port, or empty if it is out of range or collides with a Kafka port. */
     OptionalInt registry(int brokerId, int brokerCount) {
         return unlessKafkas(grpc(brokerId) + 4, brokerCount);
     }
 
-    /** The same for the rest:// listener. */
+    /** Returns the rest:// listener's port, or empty if it is out of range or collides with a Kafka port. */
     OptionalInt rest(int brokerId, int brokerCount) {
         return unlessKafkas(grpc(brokerId) + 5, brokerCount);
     }
@@ -57,7 +60,7 @@ record PortLayout(int base, int kafkaBase) {
         return isKafkas || port > PORT_MAX ? OptionalInt.empty() : OptionalInt.of(port);
     }
 
-    /** For Kafka's protocol; empty where there is to be none. */
+    /** Returns the Kafka port, or empty if that listener is disabled. */
     OptionalInt kafka(int brokerId) {
         if (kafkaBase == 0) {
             return OptionalInt.empty();
@@ -68,7 +71,7 @@ record PortLayout(int base, int kafkaBase) {
         return OptionalInt.of((kafkaBase == USUAL ? KAFKA_USUAL : kafkaBase) + brokerId - 1);
     }
 
-    /** True where every port of this many brokers exists. */
+    /** Returns whether the ports of this many brokers stay within the valid range. */
     boolean holds(int brokerCount) {
         return Math.max(http(brokerCount), kafka(brokerCount).orElse(0)) <= PORT_MAX;
     }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Resident memory of a process, as Linux tells it. */
+/** Reads a process's resident memory from Linux's {@code /proc}. */
 final class ProcessMemory {
     private ProcessMemory() {}
 

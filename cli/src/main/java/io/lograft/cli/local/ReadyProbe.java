@@ -10,11 +10,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Set;
 
 /**
- * Asks a broker on this machine, by HTTP, whether it is ready. A plain socket, because it loads few classes.
+ * Probes the HTTP readiness endpoint of a broker on this machine. It uses a plain socket, which loads few classes.
  *
- * <p>While no process listens yet at a port of the range from which the system takes ports for connections, a
- * connection to it can get that very port at its own end, and so connect to itself. Such a one counts as refused, and
- * it must not keep the port from the broker afterwards.
+ * <p>A connection to an unused port in the ephemeral range can get that same port as its source, and so connect to
+ * itself. The probe treats that as refused, and releases the port so that the broker can bind it.
  */
 public final class ReadyProbe {
     /** What a broker reports of its readiness: one line for people, and what it waits for. */
@@ -52,12 +51,15 @@ public final class ReadyProbe {
                 : new InetSocketAddress(host, port);
     }
 
-    /** True if the broker at this HTTP port says that it is ready; false for any other answer, or none. */
+    /**
+     * Returns whether the broker at this local HTTP port reports that it is ready. Any other response, or none, gives
+     * false.
+     */
     public static boolean isReady(int httpPort) {
         return isReady(loopback(httpPort));
     }
 
-    /** The same at any address. */
+    /** Returns whether the broker at this HTTP address reports that it is ready. */
     public static boolean isReady(InetSocketAddress http) {
         try {
             return ask(http, STATUS_LINE_BYTES).endsWith(" 200");
@@ -66,7 +68,7 @@ public final class ReadyProbe {
         }
     }
 
-    /** What the broker says of its readiness, for a message; or why it says nothing. */
+    /** Returns the broker's readiness message, or the reason why there is none. */
     public static Readiness state(InetSocketAddress http) {
         try {
             String answer = ask(http, ANSWER_BYTES_MAX);

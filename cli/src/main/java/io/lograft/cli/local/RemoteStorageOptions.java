@@ -38,7 +38,7 @@ final class RemoteStorageOptions {
                     "Where the bucket's keys come from: file:PATH, environment, web-identity, container or instance.")
     private String credentials;
 
-    /** Checked, and with absolute paths. Empty if no option was given. */
+    /** Returns the validated broker settings, with absolute paths. Empty if no option was given. */
     Map<String, String> settings() {
         S3Access access = new S3Access(
                 Optional.ofNullable(endpoint),

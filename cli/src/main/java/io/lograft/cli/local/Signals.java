@@ -2,13 +2,13 @@ package io.lograft.cli.local;
 
 import io.lograft.cli.CliFailure;
 
-/** Ends processes of this machine. */
+/** Sends SIGTERM or SIGKILL to processes on this machine. */
 public final class Signals {
     private Signals() {}
 
     /**
-     * Asks a process to end, as SIGTERM does. Throws CliFailure where it belongs to another user, so that waiting for
-     * its end would be in vain.
+     * Sends SIGTERM. Throws CliFailure if the process belongs to another user, so that the caller does not wait for an
+     * exit that cannot come.
      */
     public static void end(ProcessHandle process) {
         check(process.destroy(), process);

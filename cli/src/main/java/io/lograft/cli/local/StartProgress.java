@@ -6,9 +6,9 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Tells whether a starting broker makes progress. It does if it reports a state for the first time, or if it uses CPU
- * time for work of its own, such as loading classes or recovering logs. CPU time counts for nothing while it waits for
- * other brokers, as asking them again and again takes some, too. Pure; for one thread.
+ * Detects whether a starting broker makes progress, so that the CLI keeps waiting for it. Progress is a newly reported
+ * state, or CPU time spent on local work such as loading classes or recovering logs. CPU time does not count while the
+ * broker waits for others, because polling them uses CPU too. Pure; not thread-safe.
  */
 public final class StartProgress {
     private static final Duration WORK_STEP = Duration.ofSeconds(1);

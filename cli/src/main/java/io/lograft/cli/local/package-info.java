@@ -1,15 +1,12 @@
 /**
- * Clusters on this machine, for development: {@code local start} and its kin.
+ * Development clusters on this machine: {@code local start} and the other {@code local} commands.
  *
- * <p>{@link io.lograft.cli.local.LocalLayout} decides (ports, directories, configuration text) and touches nothing;
- * {@link io.lograft.cli.local.LocalCluster} does: it starts a process for each broker, asks whether they are ready,
- * stops and kills them. Its state lies in the cluster's directory, so every command finds the processes that an earlier
- * one started.
+ * <p>{@link io.lograft.cli.local.LocalLayout} computes ports, directories and configuration, and changes nothing.
+ * {@link io.lograft.cli.local.LocalCluster} starts, probes, stops and kills a process for each broker. Its state is in
+ * the cluster's directory, so each command finds the processes that an earlier one started.
  *
- * <p>Codes of failures are those of {@link io.lograft.cli.CliFailure}.
+ * <p>Failures use the codes of {@link io.lograft.cli.CliFailure}. Everything runs on the command's thread.
  *
- * <p>Threading: one thread, that of the command.
- *
- * <p>Brokers are other processes. Of their code, only the marks and states of processes are used here.
+ * <p>Brokers are separate processes. Of their code, only the marks and states of processes are used here.
  */
 package io.lograft.cli.local;

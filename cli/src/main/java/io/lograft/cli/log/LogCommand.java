@@ -6,7 +6,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code log …}. */
+/** {@code log …}: the CLI commands that dump, verify and repair the log files of a broker on this machine. */
 @Command(
         name = "log",
         description = "Show, check and repair files of a broker on this machine.",

@@ -76,7 +76,9 @@ final class LogRepairCommand implements Callable<Integer> {
         }
     }
 
-    /** The broker could not write to the files that another user creates. */
+    /**
+     * Fails unless the current user owns the log directory, because the broker could not write to another user's files.
+     */
     private static void requireOwner(Path root) throws IOException {
         UserPrincipal owner = Files.getOwner(root.resolve(IDENTITY));
         Path probe = Files.createTempFile(root, "repair", ".tmp");

@@ -31,7 +31,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The verbs of {@code metadata} that bring back a quorum which has lost its majority, in the order of their use. */
+/**
+ * The {@code metadata} commands that back up the cluster's metadata, and recover a quorum that has lost its majority.
+ * They appear in the order of their use.
+ */
 final class BackupCommands {
     private BackupCommands() {}
 
@@ -145,7 +148,7 @@ final class BackupCommands {
         }
     }
 
-    /** Older metadata admit users who have been shut out since. */
+    /** Returns the warning that older metadata readmits users who have lost access since. */
     static List<String> warning(QuorumFounder.RestoredAccess access) {
         return List.of(
                 "warning: users, passwords, roles, ACLs and blocks return to that time, so users who lost access since then get it back",
@@ -274,7 +277,10 @@ final class BackupCommands {
                     });
         }
 
-        /** A deleted topic needs leaders for its last upload, and restore points wait for that. */
+        /**
+         * Lists the topics that need an election. That includes deleted topics, which need leaders for the last upload
+         * that restore points wait for.
+         */
         private static List<String> waitingTopics(Admin admin) {
             List<String> names = new ArrayList<>();
             ClusterDescription cluster = admin.describeCluster();

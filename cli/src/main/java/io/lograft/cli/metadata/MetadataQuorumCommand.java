@@ -12,7 +12,7 @@ import io.lograft.model.InternalTopic;
 import java.util.List;
 import picocli.CommandLine.Command;
 
-/** {@code metadata …}: the Raft group that holds the cluster's metadata. */
+/** {@code metadata …}: the CLI commands that show, change, back up and restore the metadata quorum. */
 @Command(
         name = "metadata",
         description = "Show, change, back up and restore the metadata quorum.",

@@ -24,11 +24,11 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The verbs of {@code metadata} that change the voters or their leader. */
+/** The {@code metadata} commands that add, remove and replace quorum voters, and transfer the quorum's leadership. */
 final class VoterCommands {
     private VoterCommands() {}
 
-    /** A change of one broker's vote; its options and how it is waited for. */
+    /** The superclass of the commands that change one voter, with their shared options and retries. */
     abstract static class Change extends ClusterVerb {
         private static final long NOTE_MS = 2_000;
         private static final long PAUSE_MS = 250;
@@ -48,7 +48,7 @@ final class VoterCommands {
         @Spec
         private CommandSpec spec;
 
-        /** Makes the change. It waits for an election, and for another change that is under way. */
+        /** Makes the change, after waiting for any election or other voter change in progress. */
         final <T> T carryOut(
                 CliContext context,
                 Admin admin,
@@ -73,7 +73,7 @@ final class VoterCommands {
                     });
         }
 
-        /** A quorum that has lost its majority is not worth the whole timeout. */
+        /** Waits for a controller, with a shorter timeout so that a quorum without a majority fails early. */
         private static void awaitController(Admin admin, Duration atMost) throws InterruptedException {
             if (!new Patience(atMost).until(() -> admin.describeCluster().controllerId() >= 0, PAUSE_MS)) {
                 throw new CliFailure(
@@ -83,7 +83,7 @@ final class VoterCommands {
             }
         }
 
-        /** Says every few seconds that it goes on. */
+        /** Waits for the change, and prints the elapsed time every few seconds. */
         private static <T> T await(CliContext context, String what, CompletableFuture<T> change, Patience patience)
                 throws InterruptedException {
             while (true) {

@@ -13,7 +13,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Commits the offsets that the groups of a Kafka had committed. Offsets that a group has already committed here stay.
+ * Commits the offsets of Kafka's consumer groups to this cluster, for {@code kafka import}. It keeps offsets that a
+ * group has already committed here.
  */
 final class GroupImport {
     private final Lograft cluster;
@@ -45,7 +46,7 @@ final class GroupImport {
         return positions;
     }
 
-    /** A refusal is in the result, so that it stops no other group. */
+    /** Imports one group's offsets. An error goes into the result, so that other groups continue. */
     Result run(String group, Map<TopicPartition, GroupOffsetsLog.Commit> offsets) {
         Map<TopicPartition, GroupOffsetsLog.Commit> missing = positions(offsets);
         int count = missing.size();

@@ -41,7 +41,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code kafka import}. */
+/**
+ * {@code kafka import}: imports topics, records and committed offsets from the log directories of a stopped Kafka
+ * cluster. A rerun continues an interrupted import.
+ */
 @Command(
         name = "import",
         description = {
@@ -152,7 +155,7 @@ final class ImportCommand implements Callable<Integer> {
         }
     }
 
-    /** A new cluster takes the latest version a moment after its start. */
+    /** Waits for the required metadata version, which a new cluster reaches shortly after its start. */
     private static void awaitVersion(Lograft cluster) throws InterruptedException {
         if (!new Patience(VERSION_WAIT)
                 .until(
@@ -228,7 +231,7 @@ final class ImportCommand implements Callable<Integer> {
         return (only.isEmpty() ? !topic.equals(SCHEMAS) : only.contains(topic)) && !excluded.contains(topic);
     }
 
-    /** Finds out how far all topics are, before anything is written. */
+    /** Determines how much of each topic is already imported, before anything is written. */
     private static void compare(Lograft cluster, List<TopicImport> topics, Map<String, String> defaults)
             throws IOException {
         List<String> present =
@@ -246,7 +249,7 @@ final class ImportCommand implements Callable<Integer> {
         }
     }
 
-    /** Partitions side by side; a topic gets its settings with its last one. */
+    /** Imports the partitions in parallel. A topic gets its final settings once its last partition is done. */
     private void write(Lograft cluster, List<TopicImport> topics, ImportReport report) throws InterruptedException {
         ExecutorService threads = Executors.newFixedThreadPool(THREADS);
         CompletionService<PartitionImport.Result> done = new ExecutorCompletionService<>(threads);

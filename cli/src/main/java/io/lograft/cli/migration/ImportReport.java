@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Collects the results of an import, and prints them. For the thread of the command. */
+/** Collects and prints the results of {@code kafka import}. Used only by the command's thread. */
 final class ImportReport {
     private final CliContext context;
     private final List<PartitionImport.Result> partitions = new ArrayList<>();
@@ -48,18 +48,18 @@ final class ImportReport {
         this.context = context;
     }
 
-    /** For progress. */
+    /** Returns the stream for progress output. */
     PrintStream err() {
         return context.err();
     }
 
-    /** Something to know. */
+    /** Records and prints a note. */
     void note(String text) {
         notes.add(text);
         context.err().println("note: " + text);
     }
 
-    /** Something that was not taken over, or cannot be. */
+    /** Records and prints something that was not imported, or cannot be. */
     void gap(String text) {
         gaps.add(text);
         context.err().println("missing: " + text);

@@ -11,13 +11,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The retention that an imported topic gets, and the records that it would delete. Pure. */
+/**
+ * The retention settings that {@code kafka import} gives a topic, with a check of whether they would delete imported
+ * records. Pure.
+ */
 record ImportRetention(Value policy, Value time, Value size) {
     static final String POLICY = "cleanup.policy";
     static final String TIME = "retention.ms";
     static final String SIZE = "retention.bytes";
 
-    /** What a cluster has unless it is configured otherwise. */
+    /** The built-in retention defaults. */
     static final Map<String, String> STANDARD = Map.of(POLICY, "delete", TIME, "604800000", SIZE, "-1");
 
     /** Where a value comes from. */

@@ -6,7 +6,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code kafka …}. */
+/** {@code kafka …}: groups the CLI's command for migrating from Kafka. */
 @Command(name = "kafka", description = "Migrate from Kafka.", subcommands = ImportCommand.class)
 public final class KafkaCommand implements Callable<Integer> {
     @Spec

@@ -22,14 +22,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The topics and groups that the log directories of a Kafka hold together, of one broker or of several. No Kafka starts
- * on them until this is closed.
+ * The source of {@code kafka import}: the topics and groups found in the log directories of one or more stopped Kafka
+ * brokers. It locks the directories until it is closed, so that Kafka cannot start on them.
  */
 final class KafkaSource implements AutoCloseable {
     private static final String METADATA = "__cluster_metadata";
     private static final String OFFSETS = "__consumer_offsets";
     private static final String TRANSACTIONS = "__transaction_state";
-    /** Kafka's own, which mean nothing elsewhere. */
+    /** Kafka's internal topics, which are not imported. */
     private static final Set<String> INTERNAL =
             Set.of(METADATA, OFFSETS, TRANSACTIONS, "__share_group_state", "__remote_log_metadata");
 
@@ -39,7 +39,7 @@ final class KafkaSource implements AutoCloseable {
     private final GroupOffsetsLog groups = new GroupOffsetsLog();
     private final List<String> notes = new ArrayList<>();
     private final List<Gap> gaps = new ArrayList<>();
-    /** By name; null for a Kafka with ZooKeeper. */
+    /** The topics in Kafka's metadata log, by name. Null for a Kafka with ZooKeeper. */
     private Map<String, TopicsLog.Topic> described;
 
     /**
@@ -51,7 +51,7 @@ final class KafkaSource implements AutoCloseable {
 
     private KafkaSource() {}
 
-    /** Opens them all, and looks at the headers of all batches. */
+    /** Opens the log directories, and scans the headers of all batches. */
     static KafkaSource open(Collection<Path> paths) throws IOException {
         KafkaSource source = new KafkaSource();
         try {
@@ -160,7 +160,10 @@ final class KafkaSource implements AutoCloseable {
         topics.put(name, new SourceTopic(name, count, partitions, known == null ? Map.of() : known.settings()));
     }
 
-    /** A broker that was away while a topic was deleted has its files still, maybe beside those of a new topic. */
+    /**
+     * Drops the replicas of deleted topics. A broker that was down during a deletion still has the files, even if the
+     * name was reused.
+     */
     private List<LogCopy> live(List<LogCopy> all, TopicsLog.Topic known) {
         if (described == null) {
             Set<String> ids = new TreeSet<>();
@@ -198,7 +201,10 @@ final class KafkaSource implements AutoCloseable {
         }
     }
 
-    /** An application may count on committing such a transaction later, as Flink does after a checkpoint. */
+    /**
+     * Reports open transactions as gaps, because an application may expect to commit them later, as Flink does after a
+     * checkpoint.
+     */
     private void nameOpen(PartitionSource source, TransactionsLog transactions) {
         TopicPartition partition = source.best().copy().partition();
         source.best().transactions().undecided().forEach((producerId, recordCount) -> {
@@ -211,7 +217,7 @@ final class KafkaSource implements AutoCloseable {
         });
     }
 
-    /** All but Kafka's own, by name. */
+    /** Returns the topics by name, without Kafka's internal ones. */
     SortedMap<String, SourceTopic> topics() {
         return topics;
     }

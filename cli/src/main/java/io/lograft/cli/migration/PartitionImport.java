@@ -20,7 +20,10 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Writes the missing records of one partition. For one thread. */
+/**
+ * Copies one partition's records from Kafka's log files to the cluster at their original offsets, skipping those
+ * already imported. Not thread-safe.
+ */
 final class PartitionImport {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final long RETRY_MS = 300;
@@ -54,7 +57,7 @@ final class PartitionImport {
     }
 
     /**
-     * Goes on at this offset, up to the end.
+     * Imports the records from this offset to the end.
      *
      * @param skipsDamage see {@link PartitionSource#read}
      */
@@ -116,7 +119,9 @@ final class PartitionImport {
         written = collected;
     }
 
-    /** The batches behind the end of the log; throws unless the log has just those before them. */
+    /**
+     * Returns the chunk's batches beyond the log end. Throws unless the log ends with exactly the batches before them.
+     */
     private ByteBuffer rest(ByteBuffer chunk) throws IOException {
         long start = BatchHeader.read(chunk, chunk.position()).baseOffset();
         long end = admin.endOffsets(List.of(partition)).get(partition);

@@ -17,14 +17,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A partition of a Kafka, with all copies of it that were given.
+ * A Kafka partition to import, with all its replicas in the given log directories.
  *
- * @param best of the copy that reaches furthest
- * @param others copies that serve where the best one is damaged
+ * @param best the summary of the most complete replica
+ * @param others the replicas to read if the best one is damaged
  */
 record PartitionSource(LogSummary best, List<LogCopy> others) {
 
-    /** A copy of a later leader has all that was committed, and of those the longest one. */
+    /**
+     * Chooses the best replica: the longest of those with the latest leader epoch, which have all committed records.
+     */
     static PartitionSource of(List<LogCopy> copies, Set<Long> committing) throws IOException {
         List<LogSummary> summaries = new ArrayList<>();
         for (LogCopy copy : copies) {
@@ -43,7 +45,7 @@ record PartitionSource(LogSummary best, List<LogCopy> others) {
         return best.copy().firstOffset();
     }
 
-    /** For a partition of a Lograft whose older records may be in a bucket. */
+    /** Returns a warning if this is a Lograft partition whose older records may be only in remote storage. */
     Optional<String> lateStartWarning() {
         return best.copy().isOfLograft() && firstOffset() > 0
                 ? Optional.of(best.copy().partition() + " begins at offset " + firstOffset()
@@ -85,15 +87,15 @@ record PartitionSource(LogSummary best, List<LogCopy> others) {
     }
 
     /**
-     * Reads on from an offset, in another copy where one is damaged.
+     * Opens a reader at an offset, which switches to another replica at damage.
      *
-     * @param skipsDamage a batch that is damaged in every copy is passed over, up to the next segment
+     * @param skipsDamage whether to skip to the next segment if a batch is damaged in every replica
      */
     Reader read(long fromOffset, boolean skipsDamage) {
         return new Reader(fromOffset, skipsDamage);
     }
 
-    /** For one thread. */
+    /** Reads the partition's batches, and switches replicas at damage. Not thread-safe. */
     final class Reader implements AutoCloseable {
         private final List<LogCopy> left = new ArrayList<>(others);
         private final Set<String> damages = new LinkedHashSet<>();

@@ -16,8 +16,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Compares the records of a partition with those of its source, one by one. The end offset of a log does not tell who
- * wrote it, so an import continues only behind records that it has compared.
+ * Verifies record by record that a partition matches its source in Kafka's files. An end offset does not show who wrote
+ * a log, so {@code kafka import} resumes only after records that it has verified.
  */
 final class RecordComparison {
     private static final Duration POLL = Duration.ofMillis(200);
@@ -40,8 +40,8 @@ final class RecordComparison {
     }
 
     /**
-     * The first offset from {@code from} to below {@code to} at which the partition is no import of the source. A record
-     * that the source lacks is no difference if an imported one follows it: Kafka may have run again and deleted it.
+     * Returns the first offset in {@code [from, to)} at which the partition differs from the source. A record that the
+     * source lacks is no difference if an imported one follows it, because Kafka may have run again and deleted it.
      */
     OptionalLong firstDifference(long from, long to, Gaps gaps) throws IOException {
         OptionalLong foreign = OptionalLong.empty();

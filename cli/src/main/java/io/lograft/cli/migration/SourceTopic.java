@@ -4,11 +4,10 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /**
- * A topic of a Kafka.
+ * A topic that {@code kafka import} found in Kafka's log directories.
  *
  * @param partitions those that have files, by number
- * @param settings that differ from the files of Kafka's brokers; none from a Kafka with ZooKeeper, which kept them
- *     there
+ * @param settings those that override the brokers' configuration files; empty for a Kafka that kept them in ZooKeeper
  */
 record SourceTopic(
         String name,

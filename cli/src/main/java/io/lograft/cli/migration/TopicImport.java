@@ -22,8 +22,8 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * One topic on its way from a Kafka. While it is imported nothing of it is deleted or compacted, whatever its settings
- * say; these come once all its records are there. So an import that was interrupted finds all that it wrote.
+ * Creates and configures one topic for {@code kafka import}, and checks what an earlier run has imported. Retention and
+ * compaction stay off until all records are imported, so that a resumed import finds everything that it wrote.
  */
 final class TopicImport {
     private static final String BATCH_LIMIT = "max.message.bytes";
@@ -44,7 +44,7 @@ final class TopicImport {
 
     private int partitionsDone;
 
-    /** The {@code options} are settings that count more than Kafka's. */
+    /** Creates an importer. The {@code options} override Kafka's topic settings. */
     TopicImport(Lograft cluster, SourceTopic source, Map<String, String> options) {
         this.cluster = cluster;
         this.admin = cluster.admin();
@@ -61,9 +61,9 @@ final class TopicImport {
     }
 
     /**
-     * Finds out how far the topic is, and changes nothing.
+     * Determines how much of the topic is imported, and verifies that part against the source. Changes nothing.
      *
-     * @param described null where the cluster has no such topic
+     * @param described null if the cluster has no such topic
      */
     void compare(TopicDescription described, Map<String, String> defaults) throws IOException {
         present = described;
@@ -148,7 +148,7 @@ final class TopicImport {
         return Optional.empty();
     }
 
-    /** What the comparison found that the user should know. */
+    /** Returns the comparison's notes for the user. */
     List<String> notes() {
         return notes;
     }
@@ -169,12 +169,12 @@ final class TopicImport {
         }
     }
 
-    /** Where a partition goes on. */
+    /** Returns the offset at which a partition's import continues. */
     long end(int number) {
         return ends.get(partition(number));
     }
 
-    /** Counts a partition that is there as a whole; true with the last one. */
+    /** Counts a fully imported partition, and returns true if it was the last one. */
     boolean isLastDone() {
         return ++partitionsDone == source.partitions().size();
     }
@@ -202,7 +202,10 @@ final class TopicImport {
         refusalOf(last, removed).ifPresent(reason -> last.keySet().forEach(key -> refusedSettings.put(key, reason)));
     }
 
-    /** A limit that is too high would be refused, and leave the topic with the far lower default. */
+    /**
+     * Returns whether Kafka's {@code max.message.bytes} must be capped. A value that is too high would be rejected, and
+     * leave the topic with the far lower default.
+     */
     private boolean lowersBatchLimit() {
         String limit = source.settings().getOrDefault(BATCH_LIMIT, "");
         return !options.containsKey(BATCH_LIMIT)
@@ -210,7 +213,10 @@ final class TopicImport {
                 && Long.parseLong(limit) > RecordBatch.SIZE_BYTES_LIMIT;
     }
 
-    /** Each by itself where all at once are refused, as some of Kafka's settings do not exist here. */
+    /**
+     * Applies the settings together, or one by one if that is rejected, because some of Kafka's settings do not exist
+     * here.
+     */
     private void set(Map<String, String> settings) {
         if (settings.isEmpty() || refusalOf(settings, List.of()).isEmpty()) {
             return;
@@ -231,7 +237,7 @@ final class TopicImport {
         }
     }
 
-    /** Reports the refused settings. The import is incomplete without an option or a setting of retention. */
+    /** Reports the rejected settings. A rejected command-line or retention setting makes the import incomplete. */
     void reportSettings(ImportReport report) {
         if (lowersBatchLimit()) {
             report.note("topic " + source.name() + " has " + BATCH_LIMIT + "=" + RecordBatch.SIZE_BYTES_LIMIT

@@ -20,7 +20,7 @@ import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code mirror create}. */
+/** {@code mirror create}: starts to copy topics, settings, queues and group offsets from another cluster. */
 @Command(
         name = "create",
         description = {

@@ -24,7 +24,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code mirror …}. */
+/**
+ * {@code mirror …}: the CLI commands that manage mirrors, which continuously copy topics and group offsets from another
+ * Kafka or Lograft cluster.
+ */
 @Command(
         name = "mirror",
         description = "Copy the topics and groups of a running Kafka or Lograft, with their offsets.",
@@ -42,7 +45,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class MirrorCommand extends NounCommand {
 
-    /** A verb about one mirror. */
+    /** The superclass of the commands that take a mirror's name. */
     abstract static class MirrorVerb extends ClusterVerb {
         @Parameters(paramLabel = "NAME", description = "The name of the mirror.")
         String name;
@@ -216,7 +219,7 @@ public final class MirrorCommand extends NounCommand {
         }
     }
 
-    /** A verb that makes topics writable. */
+    /** The superclass of the commands that make mirrored topics writable. */
     abstract static class EndingVerb extends MirrorVerb {
         @Option(
                 names = "--topic",

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Mirrors as text. */
+/** Formats the state and lag of mirrored partitions for the CLI. */
 final class MirrorTables {
     private MirrorTables() {}
 

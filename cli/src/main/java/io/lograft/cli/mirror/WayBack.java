@@ -34,12 +34,14 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Prepares the topics of a former source for a mirror in the other direction. A topic that has only records that both
- * clusters share stays. A topic with more cannot be cut, because a log never takes back a committed offset. So its extra
- * records are saved to a file, and it is deleted, for the mirror to copy it again.
+ * Prepares a former source cluster to mirror in the opposite direction, for {@code mirror create --reverse}.
  *
- * <p>The command can be repeated after an interruption at any point. The records get their file's name only when they are
- * complete, and a {@link WayBackJournal} is on disk before that.
+ * <p>A topic is kept if both clusters have all its records. Otherwise its extra records are saved to a file, and it is
+ * deleted so that the mirror copies it again. It cannot be truncated, because a log never takes back a committed
+ * offset.
+ *
+ * <p>The command can be rerun after any interruption. The records' file gets its final name only when it is complete
+ * and a {@link WayBackJournal} is on disk.
  */
 final class WayBack {
     /** The action for a compacted topic that is deleted in any case, because it may have missed tombstones. */
@@ -116,7 +118,7 @@ final class WayBack {
                 + Amount.some(topics.stream().map(MirrorPlan.Topic::name).toList());
     }
 
-    /** A file of an earlier run may have the only copy of its records. */
+    /** Refuses to overwrite the file of an earlier run, which may hold the only copy of its records. */
     private void checkFile(SortedMap<TopicPartition, Rest> rests) {
         boolean areSaved = rests.entrySet().stream()
                 .allMatch(rest -> journal.filter(saved -> saved.covers(

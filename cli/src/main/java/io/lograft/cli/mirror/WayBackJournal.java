@@ -18,10 +18,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What the way back must remember once it deletes topics. It is a file beside the saved records until the mirror has
- * recreated those topics, so that an interrupted command can be repeated.
+ * The checkpoint file that lets an interrupted {@code mirror create --reverse} be rerun after it has deleted topics. It
+ * stays beside the saved records until the mirror has recreated those topics.
  *
- * @param recordCount the records that were saved
+ * @param recordCount how many records were saved
  * @param topics by name
  */
 record WayBackJournal(long recordCount, SortedMap<String, Topic> topics) {
@@ -93,13 +93,13 @@ record WayBackJournal(long recordCount, SortedMap<String, Topic> topics) {
         }
     }
 
-    /** Opens a draft, in place of one that an interrupted command has left. */
+    /** Opens a temporary file, and overwrites any that an interrupted command has left. */
     static FileChannel create(Path draft) throws IOException {
         return FileChannel.open(
                 draft, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
     }
 
-    /** Gives a complete draft its name, and waits until that is on disk. */
+    /** Renames a complete temporary file atomically, and fsyncs its directory. */
     static void publish(Path draft, Path file) throws IOException {
         Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
         try (FileChannel directory = FileChannel.open(file.toAbsolutePath().getParent())) {

@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.OptionalDouble;
 import java.util.function.ToDoubleFunction;
 
-/** CPU time that a set of processes has used: of this machine, or brokers that are asked by HTTP. */
+/**
+ * Reads the total CPU time of brokers for the {@code perf} commands, from local processes or from their HTTP metrics.
+ */
 final class BrokerCpu {
     private static final int TIMEOUT_MS = 1_000;
     private static final double UNKNOWN = Double.NaN;
@@ -38,7 +40,7 @@ final class BrokerCpu {
         return ofProcess(ProcessHandle.current().pid());
     }
 
-    /** Sum over all of them since they started; empty where one does not say, or there is none. */
+    /** Returns the total CPU seconds since the processes started. Empty if one cannot be read, or there are none. */
     OptionalDouble seconds() {
         double sum = places.stream().mapToDouble(secondsOf).sum();
         return places.isEmpty() || Double.isNaN(sum) ? OptionalDouble.empty() : OptionalDouble.of(sum);

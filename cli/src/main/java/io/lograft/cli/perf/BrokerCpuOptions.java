@@ -7,7 +7,10 @@ import io.lograft.model.AddressText;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** Where the brokers' CPU time is read. Without options at the HTTP port that a broker has by default. */
+/**
+ * The {@code perf} options that select where the brokers' CPU time is read. The default is each broker's default HTTP
+ * port.
+ */
 final class BrokerCpuOptions {
     private static final int HTTP_PORT_STEP = 2;
 

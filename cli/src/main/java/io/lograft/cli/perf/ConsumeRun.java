@@ -8,7 +8,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Reads a topic from its beginning on the caller's thread, and checks it on the way. Used once. */
+/**
+ * One run of {@code perf consume}: reads a topic from its beginning on the caller's thread, and verifies the offsets
+ * and, optionally, the values. Used once.
+ */
 final class ConsumeRun {
     private static final Duration POLL = Duration.ofMillis(100);
 

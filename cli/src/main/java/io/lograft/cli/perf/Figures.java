@@ -6,12 +6,12 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 
 /**
- * The figures that every run measures.
+ * The throughput and CPU time of a {@code perf} run.
  *
  * @param bytes of keys and values
  * @param seconds from the first record to the last
  * @param clientCpuSeconds of this process, over the run
- * @param brokerCpuSeconds of all brokers, over the run; empty where not all of them say
+ * @param brokerCpuSeconds of all brokers, over the run; empty unless all of them report it
  */
 record Figures(long records, long bytes, double seconds, double clientCpuSeconds, OptionalDouble brokerCpuSeconds) {
     private static final double MEGABYTE = 1e6;

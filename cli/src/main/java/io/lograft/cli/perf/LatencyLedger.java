@@ -8,18 +8,18 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * Tracks the outcome and latency of each record of a {@code perf latency} run. A record is settled once it failed, or
- * was acknowledged and arrived at the reader, or was acknowledged and did not arrive in time: then it is missing.
+ * Tracks the outcome and latency of each record of a {@code perf latency} run. A record is settled once it has failed,
+ * or was acknowledged and then either consumed or timed out as missing.
  *
- * <p>Memory does not grow with the run. Due times follow from sequence numbers, latencies go into histograms, and the
- * states of records are in a ring of a fixed size: nothing more can be sent while the record that has the next place in
- * the ring is not settled. All times are arguments, of one monotonic clock. Safe for use by several threads, but {@link
- * #read} by one only.
+ * <p>Memory is constant. Due times follow from sequence numbers, latencies go into histograms, and record states are in
+ * a fixed ring. Sending must wait until the record in the next slot is settled.
+ *
+ * <p>Callers pass all times, from one monotonic clock. Thread-safe, but only one thread may call {@link #read}.
  */
 final class LatencyLedger {
     /**
-     * How many records may be unsettled, 9 bytes each. More than fit into a producer's buffer, unless records are tiny,
-     * so that a cluster that stalls is not spared load by its ledger.
+     * How many records may be unsettled, at 9 bytes each. Unless records are tiny, the producer's buffer fills first,
+     * so this limit does not reduce the load on a stalled cluster.
      */
     static final int UNSETTLED_MAX = 1 << 20;
 
@@ -50,7 +50,7 @@ final class LatencyLedger {
      */
     record Schedule(int runId, long startNs, double recordsPerSecond, long warmUpRecords, long arrivalNsMax) {}
 
-    /** Counts of some of the records. */
+    /** The counters of one phase: the warm-up or the measurement. */
     private static final class Tally {
         private final AckTally acks = new AckTally();
         private final Histogram endToEndUs = new Histogram(SIGNIFICANT_DIGITS);
@@ -113,7 +113,7 @@ final class LatencyLedger {
         return pacer.dueNs(sequence, schedule.startNs());
     }
 
-    /** False while as many records are unsettled as may be. */
+    /** Returns whether the ring has a free slot for another record. */
     synchronized boolean hasRoom(long nowNs) {
         settle(nowNs);
         return next - oldestUnsettled < states.length;
@@ -129,14 +129,17 @@ final class LatencyLedger {
         return next++;
     }
 
-    /** The record is acknowledged. Said once at most of each record that was sent. */
+    /** Records an acknowledgement. Call it at most once for each sent record. */
     synchronized void acknowledged(long sequence, long nowNs) {
         states[slot(sequence)] |= ACKNOWLEDGED;
         acknowledgedNs[slot(sequence)] = nowNs;
         of(sequence).acks.acknowledged(dueNs(sequence), nowNs);
     }
 
-    /** The record will not be acknowledged; it may arrive nevertheless. Said once at most, instead of the above. */
+    /**
+     * Records a failed send, although the record may still arrive. Call it at most once, instead of
+     * {@link #acknowledged}.
+     */
     synchronized void failed(long sequence, LograftException failure) {
         states[slot(sequence)] |= FAILED;
         of(sequence).acks.failed(failure);
@@ -170,7 +173,10 @@ final class LatencyLedger {
         states[slot] |= ARRIVED;
     }
 
-    /** True once every record sent is settled; true in any case some time after all outcomes. */
+    /**
+     * Returns whether every sent record is settled. That is so at the latest one arrival timeout after the last send
+     * has completed.
+     */
     synchronized boolean isSettled(long nowNs) {
         settle(nowNs);
         return oldestUnsettled == next;
@@ -224,7 +230,7 @@ final class LatencyLedger {
         return counted.outcome();
     }
 
-    /** The same for those of the warm-up. */
+    /** Returns the outcomes of the warm-up records so far. */
     synchronized Outcome warmUpOutcome() {
         return warmUp.outcome();
     }

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Sends records at a fixed rate to all partitions in turn, on the caller's thread, and reads them at the topic's end,
- * on a thread of its own. Used once.
+ * One run of {@code perf latency}: produces at a fixed rate, round-robin to all partitions, on the caller's thread, and
+ * consumes the records on a second thread. Used once.
  */
 final class LatencyRun {
     private static final Duration POLL = Duration.ofMillis(100);
@@ -49,7 +49,7 @@ final class LatencyRun {
         }
     }
 
-    /** Puts the consumer at the topic's end: nothing that is sent from now on can pass it by. */
+    /** Seeks the consumer to the topic's end, so that it sees every record sent from now on. */
     LatencyRun(Producer producer, Consumer consumer, Load load) {
         this.producer = producer;
         this.consumer = consumer;

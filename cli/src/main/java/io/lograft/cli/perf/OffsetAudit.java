@@ -1,6 +1,6 @@
 package io.lograft.cli.perf;
 
-/** Checks that the offsets read of each partition are dense: none left out, none twice. Pure; not thread-safe. */
+/** Counts skipped and repeated offsets in each partition that {@code perf consume} reads. Pure; not thread-safe. */
 final class OffsetAudit {
     private final long[] next;
     private long left;

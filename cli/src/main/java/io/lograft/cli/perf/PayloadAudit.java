@@ -57,7 +57,7 @@ final class PayloadAudit {
         return runs.size();
     }
 
-    /** True if all records read are sound; {@link #missing} is another question. */
+    /** Returns whether no value was corrupt, duplicated or out of order. Check {@link #missing} separately. */
     boolean isClean() {
         return corrupt == 0 && duplicates == 0 && outOfOrder == 0;
     }

@@ -7,7 +7,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code perf …}: load on a topic, measured. */
+/** {@code perf …}: the CLI's load tests for throughput, latency, group joins and failover. */
 @Command(
         name = "perf",
         description = "Put load on a topic and measure it.",

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code perf join}: how soon a new group reads its first record. */
+/** {@code perf join}: measures how long a new consumer group takes to receive its first record. */
 @Command(
         name = "join",
         description = {

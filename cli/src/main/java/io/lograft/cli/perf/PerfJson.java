@@ -3,7 +3,10 @@ package io.lograft.cli.perf;
 import io.lograft.broker.report.Json;
 import java.util.Optional;
 
-/** The documents of {@code perf produce} and {@code perf consume}, which Kafka's tools read too. */
+/**
+ * The JSON output of {@code perf produce} and {@code perf consume}. The Kafka-compatible tools format their output from
+ * these records too.
+ */
 public final class PerfJson {
     public record Produced(
             String test,

@@ -25,7 +25,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code perf latency}: how long records take at a fixed rate, to their acknowledgement and to a reader. */
+/** {@code perf latency}: measures acknowledgement and end-to-end latency at a fixed produce rate. */
 @Command(
         name = "latency",
         description = {

@@ -5,9 +5,10 @@ import java.nio.LongBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Values that prove themselves: the id of the run (4 bytes), the record's sequence number in the run (8), bytes that no
- * codec can make smaller, derived from both, and a CRC-32C over all that (4). Big-endian. Not thread-safe: it reuses
- * its checksum and memory.
+ * Generates and verifies the self-checking record values of the {@code perf} commands.
+ *
+ * <p>A value has the run id (4 bytes), the sequence number (8), incompressible filler derived from both, and a CRC-32C
+ * of all that (4), big-endian. Not thread-safe, because it reuses its checksum and buffers.
  */
 final class PerfPayload {
     /** Smallest value with room for all of it. */
@@ -101,7 +102,7 @@ final class PerfPayload {
         return (mixed ^ (mixed >>> 27)) | 1L;
     }
 
-    /** One step of Marsaglia's xorshift, which never leaves a state other than zero for zero. */
+    /** Computes one step of Marsaglia's xorshift, which never turns a nonzero state into zero. */
     private static long next(long state) {
         long shifted = state ^ (state << 13);
         shifted ^= shifted >>> 7;

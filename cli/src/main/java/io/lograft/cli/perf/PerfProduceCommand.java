@@ -26,7 +26,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code perf produce}: writes records as fast as it can or at a rate, and says how that went. */
+/** {@code perf produce}: measures producer throughput and latency, at full speed or at a target rate. */
 @Command(
         name = "produce",
         description = {

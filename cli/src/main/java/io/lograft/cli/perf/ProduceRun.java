@@ -10,7 +10,7 @@ import io.lograft.client.SendCallback;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
-/** Sends the records of one run on the caller's thread, each when it is due. Used once. */
+/** One run of {@code perf produce}: sends each record at its scheduled time, on the caller's thread. Used once. */
 final class ProduceRun {
     private static final int KEY_COUNT = 1 << 16;
 
@@ -62,7 +62,7 @@ final class ProduceRun {
         sink.send(ProducerRecord.of(topic, key, value), new Sent(tally, dueNs));
     }
 
-    /** Not a lambda, which the quick compiler allocates by a call into the JVM. */
+    /** The send callback. It is not a lambda, which the C1 compiler allocates through a call into the JVM. */
     private record Sent(ProduceTally tally, long dueNs) implements SendCallback {
         @Override
         public void onCompletion(RecordMetadata written, LograftException failure) {

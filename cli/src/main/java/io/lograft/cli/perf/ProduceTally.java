@@ -5,7 +5,10 @@ import io.lograft.cli.load.AckTally;
 import io.lograft.client.RecordMetadata;
 import java.util.Optional;
 
-/** The outcomes of the records of a run, and how well the acknowledged ones were stored. Threads: as {@link AckTally}. */
+/**
+ * Collects the latencies and failures of a {@code perf produce} run, and the fewest replicas that held and flushed an
+ * acknowledged record. The threading rules are those of {@link AckTally}.
+ */
 final class ProduceTally {
     private static final double MICROS_PER_MS = 1000;
 

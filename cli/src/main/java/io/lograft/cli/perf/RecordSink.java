@@ -8,7 +8,7 @@ import io.lograft.client.ProducerRecord;
 import io.lograft.client.SendCallback;
 import java.util.UUID;
 
-/** The producer of a run, with a name or without. */
+/** The common interface of the plain, named and transactional producers that {@code perf produce} can use. */
 interface RecordSink extends AutoCloseable {
 
     void send(ProducerRecord record, SendCallback callback);
@@ -39,7 +39,9 @@ interface RecordSink extends AutoCloseable {
         };
     }
 
-    /** Under a name of its own, as the records of another run are not to be taken for these. */
+    /**
+     * Creates a named producer with a random name, so that its records are not taken for duplicates of another run's.
+     */
     static RecordSink named(Lograft cluster, ProducerOptions options) {
         NamedProducer producer = cluster.namedProducer("perf-" + UUID.randomUUID(), options);
         return new RecordSink() {

@@ -8,7 +8,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Where the values of a run come from. For one thread. */
+/** Supplies the record values of a {@code perf} run, either generated or read from a file. Not thread-safe. */
 sealed interface RecordSource extends Pacer.Values<IOException>, AutoCloseable {
 
     @Override
@@ -16,7 +16,7 @@ sealed interface RecordSource extends Pacer.Values<IOException>, AutoCloseable {
         // Most sources hold nothing.
     }
 
-    /** Values of one size that prove themselves, without end. */
+    /** An endless sequence of self-checking values of one size. */
     final class FixedSize implements RecordSource {
         private final PerfPayload payload = new PerfPayload();
         private final int runId;
@@ -35,7 +35,7 @@ sealed interface RecordSource extends Pacer.Values<IOException>, AutoCloseable {
         }
     }
 
-    /** Lines of a file without their ends; from the start again after the last one, where they are to be repeated. */
+    /** The lines of a file without their terminators, optionally repeated. */
     final class FileLines implements RecordSource {
         private final Path file;
         private final boolean isRepeated;

@@ -4,10 +4,10 @@ import io.lograft.client.TopicDescription;
 import io.lograft.model.Amount;
 
 /**
- * The durability settings of a topic, without which no figure means anything. It is part of the runs' JSON.
+ * A topic's durability settings, which {@code perf} reports with every result, also in JSON.
  *
- * @param minInsyncReplicas as the topic has it; {@code unknown} where the cluster does not say
- * @param flushMode commit or os, as the topic has it; {@code unknown} where the cluster does not say
+ * @param minInsyncReplicas {@code unknown} if the cluster does not report it
+ * @param flushMode commit or os; {@code unknown} if the cluster does not report it
  */
 record TopicGuarantees(int partitions, int replicationFactor, String minInsyncReplicas, String flushMode) {
     private static final String UNKNOWN = "unknown";

@@ -8,7 +8,10 @@ import io.lograft.client.SendCallback;
 import io.lograft.client.TransactionalProducer;
 import java.time.Duration;
 
-/** Writes in transactions of one length. A commit that fails ends the run. For one thread. */
+/**
+ * The producer of {@code perf produce --transactional-id}, which commits a transaction at fixed intervals. A failed
+ * commit ends the run. Not thread-safe.
+ */
 final class TransactionalSink implements RecordSink {
     /** How much longer than its length a transaction may stay open. */
     private static final Duration GRACE = Duration.ofMinutes(1);

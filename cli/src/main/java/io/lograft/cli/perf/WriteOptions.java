@@ -54,7 +54,7 @@ final class WriteOptions {
             description = "Setting of a topic to be created.")
     private Map<String, String> configs = Map.of();
 
-    /** Makes the topic where that was asked for, and reads its guarantees. */
+    /** Creates the topic if that was requested, and returns its durability settings. */
     TopicGuarantees prepare(Admin admin, String topic) {
         if (isCreating) {
             admin.createTopic(new NewTopic(topic, partitions, replicas, configs));
@@ -62,7 +62,7 @@ final class WriteOptions {
         return TopicGuarantees.of(admin.describeTopic(topic));
     }
 
-    /** The options of a producer; wrong usage of the command where they make no sense. */
+    /** Builds the producer options, and throws a usage error if they are invalid. */
     ProducerOptions producer(CommandSpec spec) {
         ProducerOptions.Builder options =
                 ProducerOptions.builder().acks(acks).compression(compression).lingerMin(Duration.ofMillis(lingerMinMs));

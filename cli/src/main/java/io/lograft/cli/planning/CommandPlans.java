@@ -12,7 +12,9 @@ import io.lograft.model.TopicPartition;
 import java.util.List;
 import java.util.Map;
 
-/** The plans that a command makes by itself. They know nothing of the sizes of disks. */
+/**
+ * Plans decommissions and rebalances inside the CLI, with the controller's planner. These plans ignore disk capacity.
+ */
 public final class CommandPlans {
     private CommandPlans() {}
 

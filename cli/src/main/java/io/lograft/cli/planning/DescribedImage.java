@@ -35,7 +35,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/** The metadata as far as a client can know them, so that a command can run the controller's planner itself. Pure. */
+/**
+ * Builds an approximate {@code ClusterImage} from the SDK's cluster and topic descriptions, so that the CLI can run the
+ * controller's balance planner. Pure.
+ */
 final class DescribedImage {
     /** Clients do not learn the ids of directories, so each broker has this one. */
     private static final DirectoryId DIRECTORY = new DirectoryId(new UUID(0, 1));
@@ -64,7 +67,7 @@ final class DescribedImage {
         return ClusterImage.empty().apply(1, records);
     }
 
-    /** The sizes and rates that the leaders have told, as their reports. */
+    /** Converts partition sizes and rates into the broker reports that the planner expects. */
     static Map<BrokerId, BrokerReport> reports(ClusterImage image, Operations.ClusterLoad load) {
         Map<BrokerId, BrokerReport> reports = new HashMap<>();
         for (TopicImage topic : image.topics()) {

@@ -1,7 +1,8 @@
 /**
- * Lets a command run the controller's planner on what the SDK describes. {@link io.lograft.cli.planning.CommandPlans} is
- * the entry. A command needs that in a cluster below metadata version 6, and to check an order before it gives it.
+ * Runs the controller's balance planner inside the CLI, on cluster descriptions from the SDK.
+ * {@link io.lograft.cli.planning.CommandPlans} is the entry. Commands need it below metadata version 6, and to check a
+ * request before they submit it.
  *
- * <p>Everything here is pure. No other command knows {@code io.lograft.broker.balance} or the classes of the metadata.
+ * <p>Everything here is pure. No other command uses {@code io.lograft.broker.balance} or the metadata classes.
  */
 package io.lograft.cli.planning;

@@ -11,11 +11,14 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Refuses a delay after which the topic's retention would have deleted the record. */
+/** Rejects a {@code produce --delay} so long that the topic's retention would delete the record before it is due. */
 final class DelayCheck {
     private DelayCheck() {}
 
-    /** A producer need not have the right to see a topic's settings, and then gets only a note. */
+    /**
+     * Checks the delay. If the topic's settings cannot be read, for which a producer may lack permission, it only
+     * prints a note.
+     */
     static void check(Admin admin, String topic, Duration delay, PrintStream notes) {
         Map<String, String> settings;
         try {

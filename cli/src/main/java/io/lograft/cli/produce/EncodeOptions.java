@@ -37,7 +37,10 @@ final class EncodeOptions {
             description = "The full name of the values' Protobuf message. Default: the first one of the schema.")
     private String messageType = "";
 
-    /** The result throws IllegalArgumentException for a record that does not fit. Null keys and values stay null. */
+    /**
+     * Returns a function that encodes a record, and throws IllegalArgumentException if it does not match the schema.
+     * Null keys and values stay null.
+     */
     UnaryOperator<ProducerRecord> encoding(Lograft cluster) {
         if (ofValues == null && !messageType.isEmpty()) {
             throw new CliFailure(CliFailure.USAGE, "--message-type is only used with --schema");

@@ -18,13 +18,13 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Reads records as {@code consume --output json} prints them. A null value deletes its key from a compacted topic, so
- * it has to be spelled out. For one thread.
+ * Parses the input lines of {@code produce --input json}, which have the format of {@code consume --output json}. A
+ * null value must be explicit, because it is a tombstone. Not thread-safe.
  */
 final class JsonRecords {
     private static final List<String> CONTENT =
             List.of("key", "keyBase64", "value", "valueBase64", "headers", "timestampMs");
-    /** These tell where a record was read. */
+    /** The fields that describe where a record was read. They are silently ignored. */
     private static final Set<String> ORIGIN = Set.of("topic", "partition", "offset", "timestampType", "leaderEpoch");
 
     private static final int IGNORED_NAMES_MAX = 20;

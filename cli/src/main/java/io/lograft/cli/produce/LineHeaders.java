@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 
-/** The headers with which each line of {@code produce} begins, such as {@code a:1,b:2}. */
+/**
+ * The {@code produce} options for record headers at the start of each input line, such as {@code a:1,b:2}, and their
+ * parser.
+ */
 final class LineHeaders {
     @Option(
             names = "--headers-delimiter",

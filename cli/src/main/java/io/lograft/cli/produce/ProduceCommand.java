@@ -35,8 +35,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code produce}: a record a line from standard input. Stops reading at the first record that is not acknowledged and
- * at a signal, and waits for all that it has read in any case. Its final message tells where to resume.
+ * {@code produce}: writes one record for each line of standard input. It stops reading at the first failed record or at
+ * a signal, and waits for the records already read. Its final message shows where to resume.
  */
 @Command(
         name = "produce",
@@ -51,7 +51,7 @@ import picocli.CommandLine.Spec;
             "  lograft consume orders --from-beginning --until-end -o json | lograft produce copy --input json"
         })
 public final class ProduceCommand extends ClusterVerb {
-    /** How long a signal waits for acknowledgements; a person who pressed Ctrl-C wants an end. */
+    /** How long the command waits for acknowledgements after a signal such as Ctrl-C. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     @Parameters(paramLabel = "TOPIC", description = "Topic to write to.")

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Makes a record of each line that {@code produce} reads. For one thread. */
+/** Parses each input line of {@code produce}, as text or JSON, into a record. Not thread-safe. */
 final class RecordLines {
     /** The format of a line. */
     enum Form {
@@ -64,7 +64,7 @@ final class RecordLines {
         return Math.max(0, returnsInFirst);
     }
 
-    /** Fields of JSON lines that are in no record. */
+    /** Returns the unknown JSON fields that were ignored. */
     Set<String> ignoredFields() {
         return json.ignoredFields();
     }
@@ -119,7 +119,7 @@ final class RecordLines {
         return record;
     }
 
-    /** The position of a separator; -1 for a null one, and for one that a line may lack. */
+    /** Returns a separator's position, or -1 if it is null or absent. In strict mode, an absent one throws. */
     private int find(byte[] line, byte[] wanted, String name) {
         int at = wanted == null ? -1 : indexOf(line, wanted);
         if (at < 0 && wanted != null && options.isStrict) {

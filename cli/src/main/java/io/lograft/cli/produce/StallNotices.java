@@ -13,8 +13,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Says what a producer waits for once nothing was acknowledged for a while, so that the command is not silent while it
- * retries. Each reason is printed once. Works on a thread of its own.
+ * Prints why the producer of {@code produce} is stalled once nothing has been acknowledged for a while, so that retries
+ * are not silent. It prints a reason only when it changes. Runs on its own thread.
  */
 final class StallNotices implements AutoCloseable {
     /** Long enough that a change of leader passes without a notice. */
@@ -38,7 +38,7 @@ final class StallNotices implements AutoCloseable {
         this.notes = notes;
     }
 
-    /** Looks at the producer once in every such period. */
+    /** Starts checking the producer at this interval. */
     void checkEvery(Duration period) {
         thread.scheduleWithFixedDelay(this::check, period.toMillis(), period.toMillis(), TimeUnit.MILLISECONDS);
     }

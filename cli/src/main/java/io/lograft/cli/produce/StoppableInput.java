@@ -4,12 +4,13 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * An input that can be stopped from another thread: whatever has been taken from it is handed over, and nothing more is
- * taken. A blocking read cannot be called off, so a thread of its own reads ahead by one piece. Read by one thread.
+ * An input stream that another thread can end, so that {@code produce} stops reading stdin on a signal. Bytes that were
+ * already read are still delivered. A blocking read cannot be cancelled, so a background thread reads one chunk ahead.
+ * Only one thread may read.
  */
 final class StoppableInput extends InputStream {
     private static final int PIECE_BYTES = 64 << 10;
-    /** A read that was about to return when the input was stopped gets this time. */
+    /** How long a read in flight may still complete after the stop. */
     private static final long UNDER_WAY_NS = 100_000_000;
 
     private final InputStream in;
@@ -38,7 +39,7 @@ final class StoppableInput extends InputStream {
         return isStopped;
     }
 
-    /** Whether a read gave something after all when the input was stopped already. */
+    /** Returns whether a read in flight delivered bytes after the stop. */
     synchronized boolean hasMore() {
         return isStopped && start < end;
     }

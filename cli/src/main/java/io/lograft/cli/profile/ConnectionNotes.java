@@ -10,9 +10,12 @@ import java.time.Instant;
 import java.util.Set;
 import picocli.CommandLine.ParseResult;
 
-/** What a command tells its user when it first connects: which profile it changes, and that its certificate expires. */
+/**
+ * Prints notices when a CLI command first connects: which profile a modifying command uses, and whether the client's
+ * certificate expires soon.
+ */
 public final class ConnectionNotes {
-    /** Any other verb may change something. */
+    /** The read-only subcommands. Any other may change the cluster. */
     private static final Set<String> READING_VERBS = Set.of(
             "list",
             "describe",

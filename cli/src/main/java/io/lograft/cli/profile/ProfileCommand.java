@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code profile …}. */
+/** {@code profile …}: the CLI commands that create, select, list and delete connection profiles. */
 @Command(
         name = "profile",
         description = "Keep the address and credentials of a cluster under a name.",

@@ -26,8 +26,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * The file {@code lograft/profiles.properties} below {@code $XDG_CONFIG_HOME} or {@code $HOME/.config}. Only its owner
- * may read it. Several commands may change it at once.
+ * Stores the CLI's connection profiles in {@code lograft/profiles.properties} below {@code $XDG_CONFIG_HOME} or
+ * {@code $HOME/.config}. Only its owner may read the file. Several commands may change it at once.
  *
  * <pre>
  * prod.bootstrap=host1:7400,host2:7400
@@ -57,7 +57,7 @@ public final class ProfileStore {
         return Optional.ofNullable(environment.get(variable)).map(Path::of).filter(Path::isAbsolute);
     }
 
-    /** A home that this user may not enter, as after {@code sudo -u}, has no profiles. */
+    /** Reads the profiles. There are none if the home directory is inaccessible, as after {@code sudo -u}. */
     public Profiles read() {
         return fromText(text -> parse(SettingsText.properties(text)));
     }
@@ -85,7 +85,7 @@ public final class ProfileStore {
         }
     }
 
-    /** Returns the profiles as they were before. */
+    /** Applies a change under a file lock, and returns the previous profiles. */
     Profiles change(UnaryOperator<Profiles> change) throws IOException {
         Path target = file.orElseThrow(() -> new CliFailure(
                 "INVALID_CONFIG", "there is no place for profiles; set HOME or XDG_CONFIG_HOME to an absolute path"));

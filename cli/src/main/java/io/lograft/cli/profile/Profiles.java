@@ -7,9 +7,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The profiles of a user. Immutable.
+ * All of a user's CLI connection profiles. Immutable.
  *
- * @param inUse the one for commands that name no cluster
+ * @param inUse the default for commands that name no cluster
  */
 public record Profiles(SortedMap<String, Profile> byName, Optional<Profile> inUse) {
     static final Profiles NONE = new Profiles(new TreeMap<>(), Optional.empty());

@@ -13,7 +13,10 @@ import java.util.List;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 
-/** {@code queue explain}. */
+/**
+ * {@code queue explain}: shows why a queue's records are unfinished, which workers hold them, and when their next
+ * attempt is.
+ */
 @Command(
         name = "explain",
         description = "Explain why records of a queue are not finished: which keys are stuck, who holds them, and when"

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import picocli.CommandLine.Option;
 
-/** The one key that a command is limited to. */
+/** The options {@code --key} and {@code --key-base64}, which limit a queue command to one record key. */
 final class KeyChoice {
     @Option(names = "--key", paramLabel = "K", required = true, description = "Only the records with this key.")
     private String text;

@@ -52,7 +52,7 @@ final class QueueRuleOptions {
             description = "Any setting of the queue, such as share.auto.offset.reset=latest; may be repeated.")
     private Map<String, String> configs = new LinkedHashMap<>();
 
-    /** Only what was given. Throws CliFailure for options that contradict each other. */
+    /** Returns the settings for the options that were given. Throws CliFailure if they contradict each other. */
     Map<String, String> settings() {
         Map<String, String> settings = new LinkedHashMap<>(configs);
         if (order != null) {

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Queues as text. The counts come from their JSON, so that both forms agree on what is not known. */
+/**
+ * Formats queues as text tables for the CLI. The counts come from the JSON records, so that both formats agree on which
+ * values are unknown.
+ */
 final class QueueTables {
     private QueueTables() {}
 

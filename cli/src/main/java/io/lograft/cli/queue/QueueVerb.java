@@ -3,7 +3,7 @@ package io.lograft.cli.queue;
 import io.lograft.cli.ClusterVerb;
 import picocli.CommandLine.Parameters;
 
-/** A verb about one queue. */
+/** The superclass of the CLI commands that take a queue's name as their first argument. */
 abstract class QueueVerb extends ClusterVerb {
     @Parameters(index = "0", paramLabel = "QUEUE", description = "Name of the queue.")
     protected String queue;

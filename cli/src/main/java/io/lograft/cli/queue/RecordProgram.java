@@ -17,7 +17,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** Runs a program for one record at a call, with the value on its standard input. Thread-safe. */
+/**
+ * Runs the user's program once for each record of {@code queue work}, with the value on its standard input.
+ * Thread-safe.
+ */
 final class RecordProgram {
     private static final String PREFIX = "LOGRAFT_RECORD_";
 
@@ -55,7 +58,7 @@ final class RecordProgram {
         this.err = err;
     }
 
-    /** What the program can know about its record, besides the value. */
+    /** Returns the environment variables that describe a record to the program. */
     static Map<String, String> variables(ConsumerRecord record, int attempt) {
         Map<String, String> variables = keyVariables(record.key());
         variables.put(PREFIX + "TOPIC", record.topic());
@@ -90,12 +93,12 @@ final class RecordProgram {
             return new Exit(process.waitFor(), errors.strip().lines().reduce("", (earlier, later) -> later));
         } finally {
             running.remove(process);
-            // The process's own method would also close its input, which waits while a child leaves that unread.
+            // Process.destroyForcibly would also close stdin, which blocks while a child process leaves it unread.
             process.toHandle().destroyForcibly();
         }
     }
 
-    /** False if the program has not read all of its input. It need not: its exit status alone counts. */
+    /** Writes the value to the program's stdin. Returns false if the program closed it early, which is no failure. */
     private static boolean feed(Process process, byte[] value) {
         try (OutputStream input = process.getOutputStream()) {
             input.write(value == null ? new byte[0] : value);

@@ -25,7 +25,10 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code queue reset}. Like {@code group reset-offsets}, it acts at once in a script, and asks on a terminal. */
+/**
+ * {@code queue reset}: moves a queue to other offsets. Like {@code group reset-offsets}, it acts at once in a script,
+ * and prompts on a terminal.
+ */
 @Command(
         name = "reset",
         description = {
@@ -50,7 +53,7 @@ final class ResetQueueCommand extends QueueVerb {
     @Option(names = "--dry-run", description = "Show what would change, and change nothing.")
     private boolean isDryRun;
 
-    /** Where to: exactly one place. */
+    /** The options that select the target offset. Exactly one is required. */
     static final class Target {
         @Option(names = "--to-earliest", required = true, description = "To the oldest record.")
         private boolean isEarliest;
@@ -142,7 +145,7 @@ final class ResetQueueCommand extends QueueVerb {
         }
     }
 
-    /** A queue with workers is refused before the user is asked in vain. */
+    /** Shows the plan and prompts for confirmation. A queue with workers is rejected before the prompt. */
     private boolean isConfirmed(CliContext context, QueueDescription before, List<Moved> moves) {
         if (!before.workers().isEmpty()) {
             throw new LograftException(

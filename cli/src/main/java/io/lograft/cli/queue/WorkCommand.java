@@ -25,8 +25,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code queue work}. The main thread only waits for the end, while the SDK's threads run the program. Trouble that is
- * the worker's own, such as a missing program, ends the command and costs no record an attempt.
+ * {@code queue work}: runs a program for each record of a queue, and acknowledges the record if it exits with status 0.
+ * The SDK's threads run the program while the main thread waits. A local failure, such as a missing program, ends the
+ * command without costing any record an attempt.
  */
 @Command(
         name = "work",
@@ -46,7 +47,7 @@ final class WorkCommand extends QueueVerb {
      */
     private static final long FAILURE_WAIT_MS = 250;
 
-    /** The same for a program that such a signal has killed. */
+    /** How long to wait for the worker's own shutdown before a program killed by a stop signal counts as failed. */
     private static final long SIGNAL_WAIT_MS = 5_000;
 
     private static final long LOOK_EVERY_MS = 500;
@@ -134,7 +135,7 @@ final class WorkCommand extends QueueVerb {
         }
     }
 
-    /** What fails after the end has begun is a result of that end. */
+    /** Ends the command with this failure, unless the shutdown has already begun and so has caused it. */
     private void stop(RuntimeException why) {
         if (!isEnding()) {
             failure.compareAndSet(null, why);

@@ -7,11 +7,11 @@ import java.util.concurrent.Callable;
 import java.util.function.IntPredicate;
 
 /**
- * Kills a broker and measures how long its partitions are without a leader. Runs beside the writing, on a thread of its
- * own.
+ * Kills a broker in the quickstart demo, and measures how long its partitions have no leader. It runs on its own thread
+ * while the producer continues.
  */
 final class BrokerKill implements Callable<Long> {
-    /** Each question takes CPU time from the brokers that are taking over. */
+    /** Each poll takes CPU time from the brokers that are taking over. */
     private static final long POLL_MS = 20;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

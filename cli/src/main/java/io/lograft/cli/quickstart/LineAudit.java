@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Compares the records read back with the lines of a file: each exactly once, unchanged, and those of a key in the
- * order in which they were written; lines that a killed member had read may come a second time. Not thread-safe.
+ * Verifies that the quickstart demo consumed each line of its file exactly once, unchanged, and in order for each key.
+ * Lines that the killed consumer had read may arrive a second time. Not thread-safe.
  */
 final class LineAudit {
     private static final int EXAMPLES_MAX = 5;
@@ -84,7 +84,7 @@ final class LineAudit {
         return laneOfKey.size();
     }
 
-    /** Examples of the faults; empty if there are none. To be asked once everything was read. */
+    /** Returns examples of the faults, or an empty list. Call it once everything was read. */
     List<String> verdict() {
         List<String> all = new ArrayList<>(faults);
         if (missingCount() > 0) {

@@ -22,8 +22,8 @@ import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 
 /**
- * A group of two that reads the lines while they are written: one member on a thread here, the other one a process of
- * its own, {@code lograft consume --group}, which is killed on the way. The methods are for one thread.
+ * The quickstart demo's consumer group of two. One member runs on a thread of this process. The other is a separate
+ * {@code lograft consume --group} process, which is killed during the demo. Only one thread may call the methods.
  */
 final class LineGroup implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(100);
@@ -146,7 +146,7 @@ final class LineGroup implements AutoCloseable {
         // A short file may be in partitions of one member alone.
         await(() -> hasOtherMemberRead() || missing() == 0, "the member that is to be killed has read something");
         long startNs = System.nanoTime();
-        // By its handle: the process itself would close its output, and lose the lines not read yet.
+        // Kill through the handle, because Process.destroyForcibly would close the output and lose unread lines.
         other.toHandle().destroyForcibly();
         other.waitFor();
         listening.get();

@@ -7,8 +7,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Which key a line of a file gets: the package in a line of a {@code dpkg.log}, so that lines about one package stay in
- * order; else the first word that tells lines apart, since with one key, such as the day, one partition would get all.
+ * Chooses the record key for each line of the quickstart demo's file. For a {@code dpkg.log} it is the package name, so
+ * that each package's lines stay in order. Otherwise it is the first word that varies enough to spread the lines over
+ * all partitions.
  */
 final class LineKeys {
     private static final Pattern DPKG_LINE = Pattern.compile("\\d{4}-\\d{2}-\\d{2} \\d{2}:\\d{2}:\\d{2} [a-z]+ \\S.*");

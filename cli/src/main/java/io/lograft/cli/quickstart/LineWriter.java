@@ -13,7 +13,10 @@ import java.util.Iterator;
 import java.util.List;
 import org.HdrHistogram.Histogram;
 
-/** Writes lines as records with acks=all; each carries its number in a header. Used once, by one thread. */
+/**
+ * Produces the lines of the quickstart demo's file with acks=all, each with its line number in a header. Used once, by
+ * one thread.
+ */
 final class LineWriter {
     /** Header with the number of the line in the file, from 0, in decimal. */
     static final String LINE_HEADER = "line";

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The results, for the table at the end.
+ * The measurements of the quickstart demo, printed at its end as a table or as JSON.
  *
  * @param topic the topic that was written
  * @param lines the results for the lines
  * @param writeMs from the first line to the last acknowledgement
  * @param latencies times from sending a line to its acknowledgement
  * @param broker the results for the broker that was killed
- * @param reading the results for the group
+ * @param reading the results for the consumer group
  * @param faults the problems found; empty if every line came back exactly once and in order
  */
 record Outcome(

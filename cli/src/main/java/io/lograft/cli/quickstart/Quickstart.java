@@ -19,11 +19,14 @@ import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** One run against a cluster that is ready. Used once, by one thread. */
+/**
+ * Runs the quickstart demo on a ready local cluster: produces and consumes a file's lines, kills a broker and a
+ * consumer, and verifies the result. Used once, by one thread.
+ */
 final class Quickstart {
     private static final int PARTITIONS = 6;
     private static final int REPLICAS = 3;
-    /** For the two members and for the task that kills the broker. */
+    /** One thread for each of the two members, and one for the task that kills the broker. */
     private static final int THREADS = 3;
 
     private static final int RUNS_MAX = 10_000;

@@ -23,7 +23,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code quickstart}: shows, and proves, what Lograft is for. */
+/**
+ * {@code quickstart}: a demo that streams a file through three local brokers, kills one of them, and verifies every
+ * line.
+ */
 @Command(
         name = "quickstart",
         description = "Stream a file through three brokers on this machine, kill one on the way, and check every line.",

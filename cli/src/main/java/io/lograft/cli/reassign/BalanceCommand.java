@@ -13,7 +13,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code cluster balance …}. */
+/** {@code cluster balance …}: the CLI command that shows the controller's automatic replica moves. */
 @Command(
         name = "balance",
         description = "Show how the cluster heals and balances itself.",

@@ -19,7 +19,7 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code partition reassign cancel}. */
+/** {@code partition reassign cancel}: cancels reassignments, so that partitions return to their previous replicas. */
 @Command(
         name = "cancel",
         description = {
@@ -37,7 +37,7 @@ final class CancelCommand extends ReassignVerb {
             description = "With --topic: only this partition; may be repeated.")
     private List<Integer> numbers = new ArrayList<>();
 
-    /** Which ones: exactly one of the three. */
+    /** The options that select the reassignments. Exactly one is required. */
     static final class Which {
         @Option(
                 names = {"--file", "--reassignment-json-file"},
@@ -91,7 +91,7 @@ final class CancelCommand extends ReassignVerb {
         return Table.numbers(former.getOrDefault(outcome.topicPartition(), List.of()));
     }
 
-    /** Notes where each goes back to. */
+    /** Returns the partitions to cancel, and puts their previous replicas in {@code former}. */
     private Collection<TopicPartition> asked(Lograft cluster, Map<TopicPartition, List<Integer>> former) {
         Collection<TopicPartition> named = new LinkedHashSet<>();
         if (which.file != null) {

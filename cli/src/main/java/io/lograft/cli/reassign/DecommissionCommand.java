@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code broker decommission}. */
+/** {@code broker decommission}: moves all replicas off a broker, and then drains it. */
 @Command(
         name = "decommission",
         description = {

@@ -26,8 +26,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Sees to it that all replicas leave one broker, and shows the progress. From metadata version 6 on, the controller
- * moves them, and this only gives the order and waits. In an older cluster it runs the planner itself. For one thread.
+ * Moves all replicas off one broker for the CLI, and shows the progress. From metadata version 6 on, the controller
+ * moves them, and this class only requests that and waits. In an older cluster it runs the planner itself. Not
+ * thread-safe.
  */
 public final class Evacuation {
     /** The most plans that are made; one is enough unless topics are created meanwhile or another broker fails. */
@@ -45,7 +46,7 @@ public final class Evacuation {
     private int unorderedLooks;
     private String lastRefusal = "new topics keep being created on it";
 
-    /** One look at the cluster. */
+    /** The cluster's and the topics' descriptions from one poll. */
     private record Sight(ClusterDescription cluster, List<TopicDescription> topics) {}
 
     private interface Step {
@@ -68,7 +69,7 @@ public final class Evacuation {
         for (Evacuation one : all) {
             one.checkUnlessOrdered(brokers);
         }
-        // All are ordered first, so that no replica moves to a broker that leaves next.
+        // All decommissions are requested first, so that no replica moves to a broker that leaves next.
         brokers.forEach(id -> admin.balance().decommissionAndForget(id, 0));
         for (Evacuation one : all) {
             one.await("decommission broker " + one.brokerId);
@@ -90,7 +91,10 @@ public final class Evacuation {
         return moved.size();
     }
 
-    /** Throws if an order to empty these brokers could not be carried out. One that is stored has passed this before. */
+    /**
+     * Throws if these brokers cannot be emptied. A broker that is already being decommissioned has passed this check
+     * before.
+     */
     void checkUnlessOrdered(List<Integer> retiring) throws InterruptedException {
         Sight sight = look();
         if (!isOrdered(Patience.throughOutage(admin.balance()::status))) {
@@ -99,7 +103,7 @@ public final class Evacuation {
         moved.addAll(held(sight));
     }
 
-    /** Waits for the controller's moves, and says what holds them up. */
+    /** Waits for the controller's moves, and prints why any are blocked. */
     void await(String task) throws InterruptedException {
         watch(task, sight -> {
             moved.addAll(held(sight));
@@ -136,10 +140,11 @@ public final class Evacuation {
         }
     }
 
-    /** The controller's status. Throws if the order was taken back. */
+    /** Returns the controller's balance status. Throws if the decommission was cancelled. */
     BalanceDescription checkedStatus() throws InterruptedException {
         BalanceDescription status = Patience.throughOutage(admin.balance()::status);
-        // One look is no proof: the controller may have forgotten the broker, and the answering broker not know yet.
+        // One poll is no proof: the controller may have unregistered the broker before the responding broker knows of
+        // it.
         boolean isUnordered = !isOrdered(status)
                 && find(Patience.throughOutage(admin::describeCluster), brokerId)
                         .isPresent();
@@ -214,7 +219,7 @@ public final class Evacuation {
                 .collect(Collectors.toSet());
     }
 
-    /** Throws where it cannot be done, or would leave a partition with fewer copies. */
+    /** Plans the moves. Throws if they are impossible, or would leave a partition with fewer replicas. */
     private Map<TopicPartition, List<Integer>> plan(Sight sight, List<Integer> retiring) {
         CommandPlans.Decommission plan = CommandPlans.decommission(sight.cluster(), sight.topics(), retiring);
         List<TopicPartition> unplaced = plan.unplaced();
@@ -242,7 +247,10 @@ public final class Evacuation {
         return new CliFailure("UNSAFE_CHANGE", before + why);
     }
 
-    /** Refusals end the command only before it has changed anything; the next rounds plan from the state at their time. */
+    /**
+     * Starts one round of reassignments. A rejection ends the command only if nothing has changed yet; later rounds
+     * replan from the current state.
+     */
     private void begin(Map<TopicPartition, List<Integer>> targets, ReassignmentOptions options) {
         if (rounds == ROUNDS_MAX) {
             throw new CliFailure(
@@ -263,7 +271,7 @@ public final class Evacuation {
         refusal(outcomes).ifPresent(why -> lastRefusal = why.getMessage());
     }
 
-    /** The first; a topic that was deleted meanwhile needs nothing. */
+    /** Returns the first rejection, ignoring topics that were deleted meanwhile. */
     private static Optional<LograftException> refusal(List<ReassignmentOutcome> outcomes) {
         return outcomes.stream()
                 .flatMap(outcome -> outcome.refusal().stream())

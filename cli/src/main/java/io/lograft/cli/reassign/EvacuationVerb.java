@@ -5,7 +5,9 @@ import io.lograft.cli.Patience;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 
-/** A verb that takes all replicas from one broker. */
+/**
+ * The superclass of {@code broker decommission} and {@code broker replace}, with their throttle and timeout options.
+ */
 abstract class EvacuationVerb extends ReassignVerb {
     @Option(
             names = "--throttle",
@@ -21,12 +23,12 @@ abstract class EvacuationVerb extends ReassignVerb {
             description = "How long to wait until all are moved. Default: as long as it takes.")
     private Integer timeoutSeconds;
 
-    /** 0 for none. */
+    /** Returns the throttle in bytes per second, or 0 if none was given. */
     final long throttle() {
         return throttle(throttle);
     }
 
-    /** Starts the time of {@code --timeout}. */
+    /** Starts the deadline of {@code --timeout}. */
     final Patience patience() {
         if (timeoutSeconds != null && timeoutSeconds < 1) {
             throw wrongUsage("--timeout " + timeoutSeconds + " is not 1 second or more");

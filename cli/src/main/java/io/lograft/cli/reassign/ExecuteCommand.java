@@ -23,7 +23,7 @@ import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code partition reassign execute}. */
+/** {@code partition reassign execute}: validates and starts the reassignments in a JSON file. */
 @Command(
         name = "execute",
         description = {

@@ -17,14 +17,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A JSON document that a person or a program wrote, read step by step. A mistake in it becomes INVALID_REQUEST with the
- * file's name and the place in it. For one thread.
+ * A streaming reader for the JSON files of the reassignment commands. It reports a mistake as INVALID_REQUEST, with the
+ * file's name and the location in it. Not thread-safe.
  */
 final class JsonFile {
     /** More than any reassignment needs: some hundred thousand partitions. */
     static final int BYTES_MAX = 16 << 20;
 
-    /** For the outputs that people save, too: the table of a plan, or all that Kafka's --generate prints. */
+    /** The message for text that users save by mistake: a plan's table, or the whole output of Kafka's --generate. */
     private static final String NO_JSON = "it is not JSON; save what \"partition reassign plan --output json\" prints,"
             + " or only the last line of Kafka's --generate";
 
@@ -67,7 +67,7 @@ final class JsonFile {
         }
     }
 
-    /** The reader's messages end with where it was, and begin with advice for programmers. */
+    /** Extracts the line and column from the parser's message, without its advice for programmers. */
     private static String where(Exception failure) {
         Matcher line = LINE.matcher(String.valueOf(failure.getMessage()));
         return line.find() ? line.group() : failure.getMessage();
@@ -95,7 +95,7 @@ final class JsonFile {
         }
     }
 
-    /** Sets the place that failures name from now on; empty for none. */
+    /** Sets the location that later errors report; empty for none. */
     void at(String where) {
         place = where;
     }

@@ -13,7 +13,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code broker maintenance}. */
+/**
+ * {@code broker maintenance}: announces that a broker may be down for a while, so that the controller does not replace
+ * its replicas.
+ */
 @Command(
         name = "maintenance",
         description = {

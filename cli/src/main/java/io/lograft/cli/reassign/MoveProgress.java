@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** Watches moves, and words their {@link Progress}. For one thread. */
+/** Polls partition reassignments, and shows their progress through a {@link Progress}. Not thread-safe. */
 final class MoveProgress implements AutoCloseable {
     private static final long LINE_NS = TimeUnit.SECONDS.toNanos(2);
     private static final long PAUSE_MS_MIN = 100;
@@ -44,9 +44,9 @@ final class MoveProgress implements AutoCloseable {
     }
 
     /**
-     * Shows the remaining moves, and waits a moment before the next look, longer from time to time.
+     * Shows the remaining moves, and then sleeps until the next poll, for a growing interval.
      *
-     * @param leftCount of the partitions, including those whose moves have not begun
+     * @param leftCount the remaining partitions, including those whose moves have not begun
      */
     void show(List<Move> left, int leftCount, ClusterDescription cluster) throws InterruptedException {
         long bytesLeft = left.stream().mapToLong(Move::bytesLeft).sum();

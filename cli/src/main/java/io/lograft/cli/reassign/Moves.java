@@ -11,7 +11,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Asks the cluster which partitions are on their way, and how far they are. */
+/** Queries the cluster for the partition reassignments in progress, and how far they are. */
 final class Moves {
     private Moves() {}
 

@@ -28,7 +28,10 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code partition reassign plan}. */
+/**
+ * {@code partition reassign plan}: proposes an assignment that spreads topics evenly over racks and brokers, and
+ * changes nothing.
+ */
 @Command(
         name = "plan",
         description = {
@@ -55,7 +58,7 @@ final class PlanCommand extends ReassignVerb {
             description = "Replicas of each partition. Default: as many as it has.")
     private Integer replication;
 
-    /** Which topics: exactly one of the three. */
+    /** The options that select the topics. Exactly one is required. */
     static final class Topics {
         @Option(
                 names = {"--topics-file", "--topics-to-move-json-file"},

@@ -6,7 +6,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code partition reassign …}. */
+/** {@code partition reassign …}: the CLI commands that plan, execute, monitor and cancel partition reassignments. */
 @Command(
         name = "reassign",
         description = {

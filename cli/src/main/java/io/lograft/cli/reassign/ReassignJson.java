@@ -10,14 +10,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The documents of {@code partition reassign}, which Kafka's tools read too. */
+/**
+ * The JSON output of the {@code partition reassign} commands. The Kafka-compatible tool formats its output from these
+ * records too.
+ */
 public final class ReassignJson {
     /** The format of Kafka's files. */
     public record Assignment(int version, List<Placed> partitions) {}
 
     public record Placed(@Json.Flat TopicPartition partition, List<Integer> replicas) {}
 
-    /** It is written as the proposed assignment alone, so that it can be executed as it is. */
+    /** A plan. Only the proposed assignment is written as JSON, so that the output can be executed as it is. */
     public record Proposal(
             @Json.Flat Assignment proposed, @Json.Hidden Assignment current) {}
 

@@ -2,7 +2,7 @@ package io.lograft.cli.reassign;
 
 import io.lograft.cli.ClusterVerb;
 
-/** A verb that moves replicas. */
+/** The superclass of the CLI commands that move replicas. It validates their {@code --throttle}. */
 abstract class ReassignVerb extends ClusterVerb {
     /** A throttle that the user gave, 0 for none. */
     final long throttle(Long bytesPerSecond) {

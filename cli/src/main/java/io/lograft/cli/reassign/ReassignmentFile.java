@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The files of Kafka's {@code kafka-reassign-partitions}: which replicas partitions are to have, and for which topics a
- * plan is wanted. Fields that they do not have are passed over.
+ * Parses the JSON files of {@code kafka-reassign-partitions}: replica assignments, and lists of topics to move. Unknown
+ * fields are ignored.
  */
 final class ReassignmentFile {
     private static final int VERSION = 1;

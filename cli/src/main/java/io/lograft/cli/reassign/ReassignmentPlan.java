@@ -11,10 +11,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Where the replicas of partitions go, so that brokers carry the same of them: {@link ReplicaSpread}. The same input gives the same plan, and nothing changes where all is even already. Pure.
+ * A proposed replica assignment that spreads partitions evenly over brokers, computed by {@link ReplicaSpread}. It is
+ * deterministic, and leaves an even assignment unchanged. Pure.
  *
  * @param current replicas in assignment order
- * @param proposed the same partitions with the replicas that they are to have
+ * @param proposed the same partitions with their target replicas
  */
 record ReassignmentPlan(
         SortedMap<TopicPartition, List<Integer>> current, SortedMap<TopicPartition, List<Integer>> proposed) {

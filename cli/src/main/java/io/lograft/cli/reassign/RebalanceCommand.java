@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code cluster rebalance}. */
+/** {@code cluster rebalance}: evens out bytes, traffic, replicas and leaders over the live brokers. */
 @Command(
         name = "rebalance",
         description = {
@@ -38,7 +38,7 @@ import picocli.CommandLine.Option;
         },
         footer = {"", "Example:", "  lograft cluster rebalance --dry-run"})
 public final class RebalanceCommand extends ReassignVerb {
-    /** For a cluster that has no balance.copy.bytes.per.second yet. */
+    /** The copy rate for a cluster that has no balance.copy.bytes.per.second yet. */
     private static final long COPY_BYTES_PER_SECOND = 50_000_000;
 
     @Option(names = "--dry-run", description = "Show what would move, and change nothing.")
@@ -154,7 +154,10 @@ public final class RebalanceCommand extends ReassignVerb {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Refuses a cluster that is not at rest, as a plan for it would be wrong a moment later. */
+    /**
+     * Returns all partitions with their load. Throws if a partition is moving or a broker is unavailable, because the
+     * plan would soon be wrong.
+     */
     private static List<Loaded> parts(
             List<TopicDescription> topics, Operations.ClusterLoad load, Set<Integer> brokers) {
         if (!load.silentBrokers().isEmpty()) {

@@ -16,7 +16,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code broker replace}. */
+/**
+ * {@code broker replace}: moves a broker's replicas and its quorum vote to another broker, and removes it from the
+ * cluster.
+ */
 @Command(
         name = "replace",
         description = {
@@ -54,7 +57,7 @@ public final class ReplaceCommand extends EvacuationVerb {
                     "the cluster has no broker " + oldId + ", so there is nothing to replace");
         }
         Evacuation evacuation = new Evacuation(context, admin, oldId, patience);
-        // An older cluster refuses the order, and says what to do.
+        // An older cluster rejects the request, with advice on what to do.
         if (Feature.HEALING.isSupportedAt(before.metadataVersion())) {
             evacuation.checkUnlessOrdered(List.of(oldId));
         }
@@ -74,7 +77,9 @@ public final class ReplaceCommand extends EvacuationVerb {
         });
     }
 
-    /** Waits until the old broker is forgotten, or only waits for somebody to stop it. */
+    /**
+     * Waits until the old broker is no longer a voter, and is either unregistered or drained and ready to be stopped.
+     */
     private ClusterDescription awaitLastSteps(Admin admin, Evacuation evacuation, Patience patience)
             throws InterruptedException {
         while (true) {

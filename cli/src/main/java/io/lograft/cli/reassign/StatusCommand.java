@@ -20,7 +20,10 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code partition reassign status}. */
+/**
+ * {@code partition reassign status}: shows the reassignments in progress, or compares the current assignment with a
+ * file.
+ */
 @Command(
         name = "status",
         description = {
@@ -83,7 +86,7 @@ final class StatusCommand extends ReassignVerb {
                 .then(() -> failOnDifferent(different, wanted.size()));
     }
 
-    /** Throws where there are any. */
+    /** Throws if any partition differs from the file. */
     static void failOnDifferent(List<TopicPartition> different, int all) {
         if (!different.isEmpty()) {
             throw new CliFailure(
@@ -93,7 +96,7 @@ final class StatusCommand extends ReassignVerb {
         }
     }
 
-    /** The first few. */
+    /** Formats the first few partition names for a message. */
     static String names(List<TopicPartition> partitions) {
         return partitions.stream()
                         .limit(NAMES_MAX)

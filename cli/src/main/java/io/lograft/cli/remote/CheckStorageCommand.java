@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 
-/** {@code storage check}. */
+/** {@code storage check}: has each live broker write, read, list and delete a test object in remote storage. */
 @Command(
         name = "check",
         description = {

@@ -24,7 +24,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The verbs that take a restore point, and that bring a deleted topic or a lost cluster back from remote storage. */
+/**
+ * The CLI commands that take a restore point, restore a deleted topic or a lost cluster from remote storage, and purge
+ * a deleted topic.
+ */
 public final class RestoreCommands {
     private static final String SKIPPED_OFFSETS =
             "from metadata version 7 on, new records follow a gap of offsets, so that no lost record's offset is used again";
@@ -63,7 +66,7 @@ public final class RestoreCommands {
 
     private RestoreCommands() {}
 
-    /** A verb about one deleted topic. */
+    /** The superclass of the commands that select one deleted topic. */
     abstract static class DeletedTopicVerb extends ClusterVerb {
         @Parameters(paramLabel = "NAME", description = "Name of the topic.")
         String name;

@@ -16,7 +16,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code storage status}. */
+/**
+ * {@code storage status}: shows the progress and failures of uploads to remote storage, and which deleted topics can be
+ * restored.
+ */
 @Command(
         name = "status",
         description = {

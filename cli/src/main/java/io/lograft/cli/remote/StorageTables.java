@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The tables of {@code storage status}. Pure. */
+/** Formats the text tables of {@code storage status}: brokers, tiered topics, partitions and deleted topics. Pure. */
 record StorageTables(StorageStatus status, Instant now) {
     private static final String NONE = "-";
 
@@ -29,7 +29,7 @@ record StorageTables(StorageStatus status, Instant now) {
         return table;
     }
 
-    /** Empty if there are none. */
+    /** Returns a line with the ages of the newest backups, or empty if there are none. */
     Optional<String> backups() {
         StorageStatus.BackupTimes times = status.backups();
         return times.metadataSaved()

@@ -20,7 +20,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code storage verify}. */
+/**
+ * {@code storage verify}: checks the objects in remote storage against the metadata, and reports missing or damaged
+ * ones.
+ */
 @Command(
         name = "verify",
         description = {

@@ -13,7 +13,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code schema check}. */
+/**
+ * {@code schema check}: tests whether a schema is compatible with a subject or with a topic's records, without
+ * registering it.
+ */
 @Command(
         name = "check",
         description = {

@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code schema delete}. */
+/** {@code schema delete}: soft-deletes or permanently deletes a subject, or one of its versions. */
 @Command(
         name = "delete",
         description = {

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code schema import}. */
+/** {@code schema import}: copies another schema registry into this cluster, preserving ids and versions. */
 @Command(
         name = "import",
         description = {
@@ -108,7 +108,7 @@ final class ImportSchemasCommand extends ClusterVerb {
         }
     }
 
-    /** Outlasts an outage of either side, and tells of it once. */
+    /** Keeps copying new schemas. It retries through an outage of either side, and reports each outage once. */
     private void follow(CliContext context, ForeignRegistry source, SchemaAdmin schemas) throws InterruptedException {
         Patience patience = Patience.unlimited();
         boolean wasAnswered = true;

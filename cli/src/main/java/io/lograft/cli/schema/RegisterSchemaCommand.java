@@ -9,7 +9,7 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code schema register}. */
+/** {@code schema register}: adds a schema to a subject as its next version. */
 @Command(
         name = "register",
         description = "Add a schema to a subject as its next version. If the subject has it already, nothing changes.",

@@ -3,7 +3,7 @@ package io.lograft.cli.schema;
 import io.lograft.cli.NounCommand;
 import picocli.CommandLine.Command;
 
-/** {@code schema …}. */
+/** {@code schema …}: the CLI commands for the built-in schema registry. */
 @Command(
         name = "schema",
         description = "Register and inspect the schemas of records, in Avro, Protobuf and JSON Schema.",

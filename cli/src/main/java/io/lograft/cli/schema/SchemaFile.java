@@ -18,7 +18,10 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The arguments that name a subject and a schema for it. */
+/**
+ * The arguments that {@code schema register} and {@code schema check} share: a subject, and a schema file with its type
+ * and references.
+ */
 final class SchemaFile {
     /** A file in UTF-16 has twice the bytes of the largest schema. */
     private static final int BYTES_MAX = 2 * SchemaLimits.BYTES_MAX + 2;

@@ -4,7 +4,7 @@ import io.lograft.model.SchemaVersion;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** A version in an option: a number, or {@code latest}. Pure. */
+/** Parses a schema version in a CLI option: a number, or {@code latest}. Pure. */
 final class VersionNumber implements ITypeConverter<Integer> {
     @Override
     public Integer convert(String text) {

@@ -19,9 +19,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The verbs of {@code security} about certificates. */
+/**
+ * The {@code security} commands that create a CA, issue and renew TLS certificates, and show the brokers' security
+ * status.
+ */
 public final class CertificateCommands {
-    /** Ports are passed over, so that the value of metadata.voters can be pasted. */
+    /** Ports are ignored, so that the value of metadata.voters can be pasted. */
     private static final Pattern BROKER =
             Pattern.compile("([0-9]{1,9})@(?:\\[([0-9a-fA-F:.]+)]|((?:\\*\\.)?[\\w.-]+))(?::[0-9/]+)?");
 
@@ -171,7 +174,7 @@ public final class CertificateCommands {
                 String note) {}
 
         private record WithoutTls(String user, String host, int connections) {
-            /** For the table. */
+            /** Returns the text of the table cell. */
             @Override
             public String toString() {
                 return user + "@" + host;

@@ -18,10 +18,11 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * Writes the directory of one broker or user. Each file appears whole, as brokers and clients read them while they run,
- * and only its owner may read it unless it is a certificate.
+ * Writes the credential directory of one broker or user: certificates, key, password and client settings. Each file is
+ * replaced atomically, because running brokers and clients read them. Only the owner may read a file, unless it is a
+ * certificate.
  *
- * @param own the name of the certificate and the key, without .crt and .key
+ * @param own the file name of the certificate and the key, without .crt and .key
  */
 public record HolderFiles(Path directory, String own) {
     /** The file that Kafka's Java clients take as it is. */
@@ -75,7 +76,7 @@ public record HolderFiles(Path directory, String own) {
         write(directory.resolve("grpcurl.options"), grpcurl + "\n");
     }
 
-    /** They name no file, so that they can be copied alone. */
+    /** Returns the properties for Kafka's Java clients. The credentials are inline, so the file can be copied alone. */
     public String kafkaSettings() throws IOException {
         String trust = protocol() + "ssl.truststore.type=PEM\n"
                 + property("ssl.truststore.certificates", Pem.text(directory.resolve(TlsFiles.AUTHORITIES)));
@@ -139,7 +140,7 @@ public record HolderFiles(Path directory, String own) {
     }
 
     private void write(Path file, String text) throws IOException {
-        // A temporary file is its owner's alone from the first moment.
+        // Only the owner can read a temporary file, from its creation on.
         Path draft = Files.createTempFile(Files.createDirectories(directory), ".new-", "");
         try {
             Files.writeString(draft, text, StandardOpenOption.SYNC);

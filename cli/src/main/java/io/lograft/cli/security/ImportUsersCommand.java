@@ -19,7 +19,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code lograft security user import}. It only adds users, so you can run it again after a failure. */
+/**
+ * {@code security user import}: adds the users and passwords from a Kafka broker's JAAS configuration. It only adds
+ * users, so it can be rerun after a failure.
+ */
 @Command(
         name = "import",
         description = {
@@ -76,7 +79,10 @@ final class ImportUsersCommand extends SecurityVerb {
         }));
     }
 
-    /** Most JAAS files have a user admin, whose password is in the files of all brokers, and often that of a tutorial. */
+    /**
+     * Returns whether the user is a super user, and so must be skipped. Most JAAS files have an admin whose password is
+     * on every broker, and often comes from a tutorial.
+     */
     private boolean isSuperUser(String user) {
         return access().isSuperUser(user);
     }

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** The options of the verbs that issue certificates. */
+/** The options that the certificate-issuing commands share: the CA's directory and the validity period. */
 final class IssueOptions {
     private static final int DAYS_MAX = 3_650;
 

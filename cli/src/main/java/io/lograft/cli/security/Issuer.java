@@ -41,7 +41,10 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.IPAddress;
 
-/** Signs certificates with the key of an authority. New keys are P-256, which every client speaks. */
+/**
+ * Issues TLS certificates for brokers and users, signed with a CA's key. New keys are P-256, which every client
+ * supports.
+ */
 public record Issuer(TlsFiles.Own authority) {
     private static final Duration AUTHORITY_LIFE = Duration.ofDays(3_650);
     private static final Duration CLOCK_SLACK = Duration.ofHours(1);
@@ -57,7 +60,7 @@ public record Issuer(TlsFiles.Own authority) {
         }
     }
 
-    /** A new authority. Its name is unique, as two are trusted side by side while one replaces the other. */
+    /** Creates a CA. Its name is unique, because two CAs are trusted at once during a rotation. */
     public static Issuer create() throws IOException {
         KeyPair keys = newKeys();
         X500Name name = name(Certificates.AUTHORITY_NAME + HexFormat.of().toHexDigits(RANDOM.nextInt()));
@@ -77,7 +80,7 @@ public record Issuer(TlsFiles.Own authority) {
         }
     }
 
-    /** For a broker, which serves at these hosts and is a client of the other brokers. */
+    /** Issues a broker's certificate, valid as a server at these hosts and as a client of other brokers. */
     public TlsFiles.Own broker(int id, Collection<String> hosts, KeyPair keys, Validity validity) throws IOException {
         List<GeneralName> names = new ArrayList<>();
         hosts.forEach(host -> names.add(
@@ -93,7 +96,7 @@ public record Issuer(TlsFiles.Own authority) {
                 authority.key());
     }
 
-    /** For a user, who cannot pose as a server with it. */
+    /** Issues a user's certificate, valid only for client authentication. */
     public TlsFiles.Own user(String user, KeyPair keys, Validity validity) throws IOException {
         return signed(leaf(user, keys, validity, KeyPurposeId.id_kp_clientAuth), keys, authority.key());
     }

@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Finds the users whose passwords are in a Kafka broker's JAAS file or settings: those of PLAIN, and those of Bitnami's
- * image. Pure, and used once.
+ * Extracts user names and passwords from a Kafka broker's JAAS file or settings, for {@code security user import}. It
+ * reads SASL/PLAIN entries and the variables of Bitnami's image. Pure, and used once.
  */
 final class KafkaUsers {
     private static final String BITNAMI_USERS = "KAFKA_CLIENT_USERS";
@@ -59,7 +59,10 @@ final class KafkaUsers {
         return users.passwords;
     }
 
-    /** YAML and shells have more ways to write an entry than are read here. */
+    /**
+     * Throws if the text has a user that was not parsed, because YAML and shells allow more syntax than this class
+     * reads.
+     */
     private void checkNoneIsLeftOut(String text) {
         List<String> missing = USER_OPTION
                 .matcher(COMMENT.matcher(text).replaceAll(" "))

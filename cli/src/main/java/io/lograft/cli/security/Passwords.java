@@ -11,7 +11,10 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
 
-/** Where passwords come from, other than files. Never the command line, which every user of a machine can read. */
+/**
+ * Prompts for a user's password, or generates one. Passwords never come from the command line, which every user of the
+ * machine can read.
+ */
 final class Passwords {
     private static final int GENERATED_BYTES = 24;
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -24,7 +27,7 @@ final class Passwords {
         return Base64.getUrlEncoder().encodeToString(bytes);
     }
 
-    /** Twice and unseen at a terminal, else the first line of standard input. */
+    /** Prompts twice without echo on a terminal. Otherwise it reads the first line of standard input. */
     @SuppressWarnings("SystemConsoleNull") // Commands run on JDK 25, which has none without a terminal.
     static String ask(String user) throws IOException {
         Console console = System.console();

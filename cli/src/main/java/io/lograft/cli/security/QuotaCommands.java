@@ -11,7 +11,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The verbs of {@code security} about quotas. */
+/** {@code security quota …}: the CLI commands that set, remove and list client quotas. */
 @Command(
         name = "quota",
         description = "Slow down users or clients that take more than their share of a broker.",

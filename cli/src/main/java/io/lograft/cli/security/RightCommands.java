@@ -23,11 +23,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The verbs of {@code security} about rules. */
+/** The {@code security} commands that grant, revoke, list and explain ACLs. */
 final class RightCommands {
     private RightCommands() {}
 
-    /** Rules as grant and revoke name them. */
+    /** The arguments with which grant and revoke specify ACLs. */
     static final class Rules {
         @Parameters(index = "0", paramLabel = "USER", description = "A name, Role:NAME, or '*' for every user.")
         private String who;
@@ -92,7 +92,7 @@ final class RightCommands {
                 "  lograft security grant Role:shop write,create 'topic:shop-*'"
             })
     static final class Grant extends SecurityVerb {
-        /** These would be taken for the beginning of a user's name, and the broker cannot tell that they are not. */
+        /** Matches mistyped principal prefixes, which the broker would take as part of a user's name. */
         private static final Pattern MISTYPED_PRINCIPAL = Pattern.compile("(?!User:|Role:)(?i:user|role|group):");
 
         @Mixin

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** The verbs of {@code security} about the members of roles. */
+/** {@code security role …}: the CLI commands that add users to roles and remove them. */
 @Command(
         name = "role",
         description = "Give users a role: admin, operator, viewer, or your own role with ACLs for Role:NAME.",

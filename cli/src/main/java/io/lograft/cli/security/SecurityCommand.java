@@ -3,7 +3,7 @@ package io.lograft.cli.security;
 import io.lograft.cli.NounCommand;
 import picocli.CommandLine.Command;
 
-/** {@code lograft security}. */
+/** {@code security …}: the CLI commands for certificates, users, roles, ACLs and quotas. */
 @Command(
         name = "security",
         description = "Certificates, users, ACLs and quotas.",

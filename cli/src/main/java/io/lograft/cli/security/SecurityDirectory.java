@@ -20,13 +20,14 @@ import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /**
- * The operator's directory: the authority, the administrator's files beside it, and a directory for each broker and
- * user. {@code ca.crt} has the authority that signs first, and behind it the one that comes or goes.
+ * Manages the directory that {@code security init} creates: the CA, the administrator's credentials, and a subdirectory
+ * for each broker and user. In {@code ca.crt} the signing CA comes first, followed during a rotation by the new or the
+ * old one.
  */
 public record SecurityDirectory(Path root) {
     /** The validity of the certificates of brokers and of the administrator. */
     public static final Duration LIFE = Duration.ofDays(365);
-    /** Shorter, as these travel further. */
+    /** The validity of users' certificates, which is shorter because they are distributed more widely. */
     static final Duration USER_LIFE = Duration.ofDays(90);
 
     private static final String RENEW = "lograft security renew";
@@ -37,7 +38,7 @@ public record SecurityDirectory(Path root) {
                 || Files.exists(authority().key());
     }
 
-    /** Makes everything, for brokers with these hosts. */
+    /** Creates the CA, and the certificates of the administrator and of these brokers. */
     public void create(Map<Integer, List<String>> brokers, Duration life) throws IOException {
         if (exists()) {
             throw new CliFailure(
@@ -119,7 +120,7 @@ public record SecurityDirectory(Path root) {
         return renewed;
     }
 
-    /** First step to a new authority: all trust it. */
+    /** Begins a CA rotation: creates the new CA, and adds it to every trust file. */
     List<Path> addAuthority() throws IOException {
         X509Certificate present = issuer().authority().certificate();
         demand(
@@ -130,7 +131,7 @@ public record SecurityDirectory(Path root) {
         return spread(List.of(present, coming.certificate()));
     }
 
-    /** Second step: it signs all certificates. Can be repeated where it was cut short. */
+    /** Continues a CA rotation: reissues all certificates with the new CA. It can be repeated after an interruption. */
     List<Path> switchAuthority(Optional<Duration> life, boolean keepsKeys) throws IOException {
         demand(isNextWaiting(), "there is no new CA; --ca begin creates one");
         authority().hold(TlsFiles.read(next().certificate(), next().key()));
@@ -140,18 +141,24 @@ public record SecurityDirectory(Path root) {
         return renewed;
     }
 
-    /** Last step: ends the trust in the former authority. */
+    /** Finishes a CA rotation: removes the old CA from every trust file. */
     List<Path> dropAuthority() throws IOException {
         demand(!isNextWaiting(), "the new CA has signed nothing yet; run --ca switch first");
         return spread(List.of(issuer().authority().certificate()));
     }
 
-    /** Names the certificate with which a command signs in, if it expires soon. A user's directory has one too. */
+    /**
+     * Returns a note if the certificate with which the command authenticates expires soon. It also works on a user's
+     * directory.
+     */
     public List<String> ownExpiryNotes(Instant now) throws IOException {
         return expiryNotes(List.of(new HolderFiles(root), admin()), now, RENEW);
     }
 
-    /** The same for the certificates that were issued here. Brokers know only those of the users who come. */
+    /**
+     * Returns a note for each certificate issued here that expires soon. Brokers know only the certificates of users
+     * who connect.
+     */
     List<String> issuedExpiryNotes(Instant now) throws IOException {
         return Files.exists(authority().key())
                 ? expiryNotes(

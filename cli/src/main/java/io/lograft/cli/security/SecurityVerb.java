@@ -20,7 +20,9 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** A verb of {@code security}. A name that no entry can have is wrong usage. */
+/**
+ * The superclass of the {@code security} subcommands. It connects lazily, and reports an invalid name as a usage error.
+ */
 abstract class SecurityVerb implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
@@ -63,7 +65,10 @@ abstract class SecurityVerb implements Callable<Integer> {
         tell("added", entries);
     }
 
-    /** Fails for an entry that is not there: an operator who mistypes a name must not believe that a right is gone. */
+    /**
+     * Removes entries. It fails if one does not exist, so that an operator who mistypes a name does not believe that a
+     * permission is gone.
+     */
     final void remove(List<? extends AccessEntry> entries, String listedBy) {
         Set<String> present = access().entries().stream().map(AccessEntry::key).collect(Collectors.toSet());
         for (AccessEntry entry : entries) {

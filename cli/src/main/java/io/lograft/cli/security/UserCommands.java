@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The verbs of {@code security} about users. */
+/** The {@code security} commands that add, import, remove, list and block users. */
 @Command(
         name = "user",
         description = "Add, import, remove and list users.",
@@ -108,11 +108,11 @@ final class UserCommands extends NounCommand {
                                 Issuer.newKeys(),
                                 Issuer.Validity.lasting(issue.validity().orElse(SecurityDirectory.USER_LIFE))));
                 files.trust(directory.trusted());
-                // A password would count before the certificate.
+                // A password would take precedence over the certificate.
                 Files.deleteIfExists(files.directory().resolve(SecretFile.PASSWORD));
             } else {
                 String password = password(user);
-                // The directory proves to be writable before the former password is lost.
+                // Write to the directory first, to be sure that it is writable before the old password is replaced.
                 files.trust(directory.trusted());
                 access().setPassword(user, password);
                 files.holdPassword(user, password);

@@ -12,9 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds a Kafka broker's settings in a properties file, a file of variables or a Compose file. Quotes and escapes mean what
- * they mean to that file's reader. A variable that the reader would fill in is returned as <code>${NAME}</code>. Pure, and used
- * once.
+ * Extracts a Kafka broker's settings from a properties file, an environment file or a Compose file, following that
+ * format's quoting rules. A variable that the format would substitute is returned as <code>${NAME}</code>. Pure, and
+ * used once.
  */
 final class WrittenSettings {
     private static final Pattern VARIABLE = Pattern.compile("\\s*(export\\s+)?(KAFKA_[\\w.-]+)\\s*=\\s*(.*)");
@@ -151,7 +151,7 @@ final class WrittenSettings {
         return value.replaceFirst("^((?:[^\"\\s]|\"(?:[^\"\\\\]|\\\\.)*+\"|\\s++(?!#))*+)\\s+#.*", "$1");
     }
 
-    /** People put a whole value in quotes even where its reader would keep them. */
+    /** Removes quotes around a whole value, which users add even if the format would keep them. */
     private static String unquoted(String value) {
         return value.replaceFirst("(?s)^(['\"])(.*)\\1$", "$2");
     }

@@ -20,7 +20,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code broker log-dirs}. */
+/** {@code broker log-dirs}: shows the brokers' log directories, and the replicas that are moving between them. */
 @Command(
         name = "log-dirs",
         description = "Show the log directories of brokers, and the replicas that are moving between them.",
@@ -64,7 +64,10 @@ public final class LogDirectoriesCommand implements Callable<Integer> {
         return wanted;
     }
 
-    /** A broker that does not answer must not hide the answers of the others. */
+    /**
+     * Describes one broker's log directories. A failure goes into the result, so that it does not hide the other
+     * brokers.
+     */
     private static BrokerDirectories ask(Lograft cluster, ClusterDescription.Broker broker) {
         try {
             SicknessFindings.checkAnswers(broker);

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code partition move-dir}. */
+/** {@code partition move-dir}: moves a replica to another log directory of its broker, and waits for the move. */
 @Command(
         name = "move-dir",
         description = "Move a replica to another log directory of its broker, and wait until it is there.",

@@ -8,7 +8,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code partition …}. */
+/**
+ * {@code partition …}: the CLI commands that move replicas between brokers and log directories, and diagnose a
+ * partition.
+ */
 @Command(
         name = "partition",
         description = "Move replicas between brokers and log directories, and explain a partition's problems.",

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code table run}. */
+/** {@code table run}: runs a worker that writes the committed records of topics to Iceberg tables, exactly once. */
 @Command(
         name = "run",
         description = {

@@ -3,7 +3,7 @@ package io.lograft.cli.table;
 import io.lograft.cli.NounCommand;
 import picocli.CommandLine.Command;
 
-/** {@code table …}. */
+/** {@code table …}: the CLI commands that write topics to Apache Iceberg tables, and show their progress. */
 @Command(
         name = "table",
         description = "Write topics to Apache Iceberg tables, and show how far they are.",

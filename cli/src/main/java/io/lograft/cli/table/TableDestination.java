@@ -7,16 +7,16 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Where the tables of a worker are.
+ * The storage location and catalog to which {@code table run} writes Iceberg tables.
  *
- * @param url {@code s3://BUCKET/PREFIX} or {@code file:///DIR}, without a last slash; empty if the catalog chooses
+ * @param url {@code s3://BUCKET/PREFIX} or {@code file:///DIR}, without a trailing slash; empty if the catalog chooses
  * @param catalog the URL of a REST catalog
  */
 public record TableDestination(Optional<String> url, Optional<String> catalog, String namespace) {
     public static final String FILE = "file://";
     static final String GROUP_PREFIX = "lograft-table-";
 
-    /** From the values of options, which may be null. */
+    /** Creates a destination from option values, which may be null. */
     static TableDestination of(String to, String catalog, String namespace) {
         if (catalog != null && !catalog.matches("https?://[^\\s/@]+(/\\S*)?")) {
             throw new CliFailure(CliFailure.USAGE, "--catalog must be an http:// or https:// URL without a password");
@@ -42,7 +42,7 @@ public record TableDestination(Optional<String> url, Optional<String> catalog, S
         return url.replaceFirst("(?<=[^/:])/+$", "");
     }
 
-    /** Workers with the same destination form one group, unless they name another. */
+    /** Returns the default consumer group, which is the same for all workers with this destination. */
     String usualGroup() {
         String identity = catalog.map(address -> address + " " + namespace).orElseGet(url::orElseThrow);
         return GROUP_PREFIX
@@ -51,7 +51,7 @@ public record TableDestination(Optional<String> url, Optional<String> catalog, S
                         .substring(0, 8);
     }
 
-    /** What a reader opens: the table's name in the catalog, or else its location. */
+    /** Returns a topic's table name in the catalog, or its location if there is no catalog. */
     public String nameOf(String topic) {
         return catalog.isPresent() ? namespace + "." + topic : url.orElseThrow() + "/" + topic;
     }

@@ -5,9 +5,11 @@ import io.lograft.cli.CliFailure;
 import io.lograft.cli.Result;
 import java.io.IOException;
 
-/** Runs the worker of {@code table run}. */
+/**
+ * Runs the worker of {@code table run}, which writes topics to Iceberg tables. The module {@code tables} implements it.
+ */
 public interface TableEngine {
-    /** Of a process that was started without the worker's jars. */
+    /** The stub for a process that was started without the worker's jars. It always fails. */
     TableEngine MISSING = (job, context) -> {
         throw new CliFailure(
                 "UNAVAILABLE", "this process lacks the worker for tables; type \"table run\" directly after lograft");

@@ -7,9 +7,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What {@code table run} was asked to do. Its options say what each component means.
+ * The parameters of one {@code table run}: which topics to write to Iceberg tables, where and how. The command's
+ * options document each component.
  *
- * @param upkeepInterval zero for no upkeep
+ * @param upkeepInterval zero disables table maintenance
  */
 public record TableJob(
         List<String> topics,

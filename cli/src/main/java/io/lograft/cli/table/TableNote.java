@@ -11,8 +11,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * What a worker says about a table. It is the metadata of the group's offset in partition 0, so that it can be read
- * while the table cannot.
+ * The status that a worker reports for an Iceberg table. It is stored as the metadata of the group's committed offset
+ * for partition 0, so that it can be read while the table is unreachable.
  *
  * @param reason why the table does not advance; empty if it does
  * @param errorRows the rows whose record could not be decoded
@@ -39,7 +39,7 @@ public record TableNote(
         }
     }
 
-    /** Of a table that has not been read yet. */
+    /** Returns the status of a table that has not been read yet. */
     public static TableNote unread(String table) {
         return new TableNote(table, State.RUNNING, "", 0, 0, Optional.empty());
     }
@@ -57,7 +57,7 @@ public record TableNote(
         return text.length() > charsMax ? text.substring(0, charsMax) + "…" : text;
     }
 
-    /** Empty for the metadata of any other program, and after the group's offsets were reset. */
+    /** Parses an offset's metadata. Returns empty if another program wrote it, or the group's offsets were reset. */
     public static Optional<TableNote> decode(String metadata) {
         try {
             JsonObject json = JsonParser.parseString(metadata).getAsJsonObject();
@@ -81,7 +81,10 @@ public record TableNote(
         }
     }
 
-    /** A deleted topic has no offset to carry a note. So a worker's client id names as many of its topics as fit. */
+    /**
+     * Returns a worker's client id, which lists as many of its topics as fit, because a deleted topic has no offset to
+     * carry a status.
+     */
     public static String clientIdFor(Collection<String> topics) {
         String all = MEMBER_PREFIX + String.join(",", topics) + ",";
         return all.substring(0, all.lastIndexOf(',', MEMBER_CHARS_MAX));

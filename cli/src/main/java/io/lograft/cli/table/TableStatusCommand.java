@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code table status}. */
+/** {@code table status}: shows the lag of Iceberg tables, and why one does not advance. */
 @Command(
         name = "status",
         description = {

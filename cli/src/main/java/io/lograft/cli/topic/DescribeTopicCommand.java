@@ -28,7 +28,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code topic describe}. */
+/** {@code topic describe}: shows each partition's leader, replicas, ISR and offsets. */
 @Command(
         name = "describe",
         description = {

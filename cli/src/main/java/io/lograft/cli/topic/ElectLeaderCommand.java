@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code topic elect-leader}. */
+/** {@code topic elect-leader}: triggers a preferred or an unclean leader election. */
 @Command(
         name = "elect-leader",
         description = {

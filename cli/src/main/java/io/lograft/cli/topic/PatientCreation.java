@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Creates a topic with the patience that many partitions on slow disks need. */
+/**
+ * Creates a topic for the CLI, retrying after timeouts, and waits for its leaders. Many partitions on slow disks can
+ * take longer than one request.
+ */
 final class PatientCreation {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -28,7 +31,7 @@ final class PatientCreation {
         this.topic = topic;
     }
 
-    /** Asks again while the cluster is too slow to answer. A cluster that cannot be reached is reported at once. */
+    /** Creates the topic, and retries after timeouts. An unreachable cluster fails at once. */
     TopicListing create() throws InterruptedException {
         return new Patience(PATIENCE).retrying(this::attempt, PatientCreation::isUndecided);
     }

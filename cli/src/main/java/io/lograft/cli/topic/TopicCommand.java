@@ -27,7 +27,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code topic …}. */
+/** {@code topic …}: the CLI commands that create, list, describe, alter, delete and restore topics. */
 @Command(
         name = "topic",
         description = "Create, list, describe, change, delete and restore topics, and delete their oldest records.",
@@ -249,7 +249,10 @@ public final class TopicCommand extends NounCommand {
                     .then(() -> warnOfQueues(context, cluster));
         }
 
-        /** The partitions exist by now, so a failure of this question must not fail the command. */
+        /**
+         * Warns of queues that order this topic by key. The partitions exist by now, so a failed query must not fail
+         * the command.
+         */
         private void warnOfQueues(CliContext context, Lograft cluster) {
             try {
                 QueueGroups.orderWarning(cluster.admin(), name)

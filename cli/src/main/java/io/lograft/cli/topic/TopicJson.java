@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** The documents of the topic commands, which Kafka's tools read too. */
+/**
+ * The JSON output of the {@code topic} commands. The Kafka-compatible tools format their output from these records too.
+ */
 public final class TopicJson {
     public record Listed(String name, TopicId topicId, int partitionCount, int replicationFactor, boolean internal) {
         static Listed of(TopicListing topic) {

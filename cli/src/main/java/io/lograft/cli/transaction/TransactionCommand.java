@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code transaction …}. */
+/** {@code transaction …}: the CLI commands that list, describe and abort transactions. */
 @Command(
         name = "transaction",
         description = "List, describe and abort transactions.",

@@ -20,14 +20,15 @@ import java.util.Map;
  */
 public interface Assignor {
 
-    /** The name under which members agree on it; all members of a group must offer one of the same name. */
+    /** Returns the assignor's protocol name. All members of a group must support an assignor with the same name. */
     String name();
 
     /**
-     * True where members go on reading through a rebalance. They report their partitions then ({@link
-     * ConsumerProtocol#subscription} of version 1 or later), a partition that moves is assigned to no member at first,
-     * and the member that gave it up joins again, which assigns it. False where members give up everything before they
-     * join.
+     * Returns true if members keep reading during a rebalance, and false if they revoke all partitions before they
+     * rejoin.
+     *
+     * <p>Cooperative members report their partitions in a {@link ConsumerProtocol#subscription} of version 1 or later.
+     * A partition that moves is first left unassigned. Its former owner then rejoins, and that rebalance assigns it.
      */
     boolean isCooperative();
 

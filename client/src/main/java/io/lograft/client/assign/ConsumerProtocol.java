@@ -12,10 +12,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The bytes in which members of a classic group tell their subscriptions and get their assignments: Kafka's consumer
- * protocol. The coordinator passes them on without a look. All numbers are big-endian; a string is its length as int16
- * and UTF-8; an array is its length as int32 and the elements; bytes that may be absent are their length as int32, -1
- * where absent.
+ * Encodes and decodes the subscriptions and assignments of classic group members, in Kafka's consumer protocol. The
+ * coordinator forwards these bytes unchanged.
+ *
+ * <p>Numbers are big-endian. A string is an int16 length and UTF-8. An array is an int32 length and the elements.
+ * Nullable bytes have an int32 length, which is -1 for null.
  *
  * <pre>{@code
  * subscription: version int16, topics [string], user data bytes
@@ -39,12 +40,14 @@ public final class ConsumerProtocol {
 
     private ConsumerProtocol() {}
 
-    /** Subscription bytes of the newest version. The instance id is not in them; it goes with the request to join. */
+    /**
+     * Encodes a subscription in the newest version. The instance id is not included; it is part of the join request.
+     */
     public static byte[] subscription(MemberSubscription subscription) {
         return subscription(subscription, SUBSCRIPTION_VERSION);
     }
 
-    /** Subscription bytes for members that know this version only, 0 to 3. */
+    /** Encodes a subscription in a version from 0 to 3. */
     public static byte[] subscription(MemberSubscription subscription, int version) {
         checkVersion(version, SUBSCRIPTION_VERSION);
         Output out = new Output();
@@ -64,7 +67,7 @@ public final class ConsumerProtocol {
         return out.bytes();
     }
 
-    /** The subscription in the bytes; throws IllegalArgumentException where they are none. */
+    /** Decodes a subscription. Throws IllegalArgumentException if the bytes are invalid. */
     public static MemberSubscription subscription(byte[] bytes) {
         Input in = new Input(bytes, "subscription");
         try {
@@ -86,12 +89,12 @@ public final class ConsumerProtocol {
         }
     }
 
-    /** Assignment bytes of version 0, which every client understands. */
+    /** Encodes an assignment in version 0, which every client understands. */
     public static byte[] assignment(List<TopicPartition> partitions) {
         return assignment(partitions, 0);
     }
 
-    /** Assignment bytes of a version, 0 to 3. */
+    /** Encodes an assignment in a version from 0 to 3. */
     public static byte[] assignment(List<TopicPartition> partitions, int version) {
         checkVersion(version, ASSIGNMENT_VERSION);
         Output out = new Output();
@@ -102,7 +105,7 @@ public final class ConsumerProtocol {
     }
 
     /**
-     * The partitions in assignment bytes; none where there are no bytes; IllegalArgumentException where they are none.
+     * Decodes an assignment. Empty input gives an empty list. Throws IllegalArgumentException if the bytes are invalid.
      */
     public static List<TopicPartition> assignment(byte[] bytes) {
         if (bytes.length == 0) {
@@ -123,7 +126,7 @@ public final class ConsumerProtocol {
         }
     }
 
-    /** Bytes as they are written, growing. */
+    /** A growing output buffer. */
     private static final class Output {
         private ByteBuffer buffer = ByteBuffer.allocate(256);
 
@@ -153,7 +156,7 @@ public final class ConsumerProtocol {
             room(utf8.length).put(utf8);
         }
 
-        /** Topic by topic, in order. */
+        /** Writes the partitions, sorted and grouped by topic. */
         private void partitions(List<TopicPartition> partitions) {
             Map<String, List<Integer>> byTopic = new TreeMap<>();
             partitions.stream()
@@ -175,7 +178,7 @@ public final class ConsumerProtocol {
         }
     }
 
-    /** Bytes as they are read; a length is never believed beyond the remaining bytes. */
+    /** An input buffer that checks each length against the remaining bytes. */
     private static final class Input {
         private final ByteBuffer buffer;
         private final String what;

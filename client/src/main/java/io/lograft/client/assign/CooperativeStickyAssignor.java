@@ -8,14 +8,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * As even as it can be, and as few moves as possible. Incremental: a partition that is to move is first taken from its
- * owner, which reads on all others meanwhile, and joins again once it has given the partition up; only then the new
- * owner gets it.
+ * Assigns partitions as evenly as possible with as few moves as possible, and rebalances incrementally (KIP-429). The
+ * owner of a partition that moves revokes it and rejoins, while it keeps reading its others. Only then does the new
+ * owner get it.
  *
- * <p>The result is that of Kafka's assignor of this name, for equal and for unequal subscriptions, but for three cases
- * in which that one fails or assigns wrongly: a member told of a partition under an earlier generation and does not
- * read that topic any more; a topic came back with fewer partitions; there is no member. Racks of members and replicas
- * are not looked at. Stateless.
+ * <p>The result matches Kafka's assignor of this name, for equal and unequal subscriptions, except in three cases in
+ * which that one fails or assigns wrongly: a member claims a partition from an earlier generation but no longer
+ * subscribes to its topic; a topic was recreated with fewer partitions; the group is empty. Racks are ignored.
+ * Stateless.
  */
 public final class CooperativeStickyAssignor implements Assignor {
     @Override
@@ -49,7 +49,7 @@ public final class CooperativeStickyAssignor implements Assignor {
                         : withoutMoving(new UnequalSubscriptions(counts, readers, claims).assign(), members));
     }
 
-    /** Takes out partitions that a member did not have and another one says it still owns. */
+    /** Removes newly assigned partitions that another member must revoke first. */
     private static Map<String, Set<TopicPartition>> withoutMoving(
             Map<String, Set<TopicPartition>> assignment, Map<String, MemberSubscription> members) {
         Set<TopicPartition> revoked = new HashSet<>();

@@ -14,8 +14,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The sticky assignment where all members read the same topics: each member gets the quota, or one more until the
- * remainder is used up, and keeps as many of its partitions as fit. Used for one assignment.
+ * The algorithm of {@link CooperativeStickyAssignor} for members that all subscribe to the same topics. Each gets an
+ * equal quota, or one more until the remainder is used up, and keeps as many of its partitions as fit. An instance
+ * computes one assignment.
  */
 final class EqualSubscriptions {
     private static final Comparator<TopicPartition> KEPT_FIRST =
@@ -33,7 +34,7 @@ final class EqualSubscriptions {
     private final List<String> atQuota = new ArrayList<>();
     private int larger;
 
-    /** An assignment of these topics, all of which all members read. */
+    /** Prepares an assignment of these topics, to which all members subscribe. */
     EqualSubscriptions(Map<String, Integer> partitionCounts, StickyClaims claims) {
         this.partitionCounts = partitionCounts;
         this.claims = claims;
@@ -77,7 +78,7 @@ final class EqualSubscriptions {
         assigned.addAll(owned.subList(0, kept));
     }
 
-    /** Deals the others in turn to those below the quota, then one more to as many as get a larger share. */
+    /** Distributes unassigned partitions round-robin to members below the quota, then one each until none is left. */
     private void deal() {
         Deque<String> fill = new ArrayDeque<>(atQuota);
         List<String> below = new ArrayList<>(belowQuota);

@@ -28,17 +28,17 @@ public record MemberSubscription(
         owned = List.copyOf(owned);
     }
 
-    /** A new, dynamic member's. */
+    /** Returns the subscription of a new dynamic member. */
     public static MemberSubscription of(String... topics) {
         return new MemberSubscription(Set.of(topics), List.of(), Optional.empty(), Optional.empty());
     }
 
-    /** The same with partitions of an earlier generation. */
+    /** Returns a copy that owns these partitions from an earlier generation. */
     public MemberSubscription withOwned(List<TopicPartition> partitions, int ofGeneration) {
         return new MemberSubscription(topics, partitions, Optional.of(ofGeneration), instanceId);
     }
 
-    /** The same of a static member. */
+    /** Returns a copy for a static member with this instance id. */
     public MemberSubscription withInstanceId(String id) {
         return new MemberSubscription(topics, owned, generation, Optional.of(id));
     }

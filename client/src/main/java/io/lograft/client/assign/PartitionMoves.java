@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The moves made so far, each partition's as one from its first owner to its present one; tells which partition to move
- * instead where two members would swap partitions of one topic for nothing. Used for one assignment.
+ * Tracks the sticky assignor's partition moves, each from the original owner to the current one, so that two members do
+ * not needlessly swap partitions of one topic. An instance serves one assignment.
  */
 final class PartitionMoves {
     private final Map<TopicPartition, Way> moves = new HashMap<>();
@@ -17,8 +17,8 @@ final class PartitionMoves {
     private record Way(String from, String to) {}
 
     /**
-     * A partition that moved. Several may have taken one way; which of them turns back first follows from the order of
-     * hash codes, which is fixed here because it shows in the result, and is Kafka's.
+     * A moved partition. Its hash code is fixed to match Kafka's, because hash order decides which of several
+     * partitions moves back first.
      */
     private record Moved(TopicPartition partition) {
         @Override
@@ -27,7 +27,7 @@ final class PartitionMoves {
         }
     }
 
-    /** The partition to move from one member to another in order to move this one, or one that is as good. */
+    /** Returns a partition of the same topic whose opposite move can be undone instead, or else this partition. */
     TopicPartition partitionToMove(TopicPartition partition, String from, String to) {
         Way made = moves.get(partition);
         String first = made == null ? from : made.from();

@@ -5,10 +5,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Cuts each topic by itself into ranges, one for each of its members in order; the first ones get one partition more
- * where it does not come out even. Partitions of one number of several topics go to the same member where topics have
- * equally many of them and the same members, which makes joins local. With many topics of few partitions the first
- * members have more to do. Stateless.
+ * Splits each topic into consecutive ranges of partitions, one for each subscriber, like Kafka's assignor of this name.
+ * The first members get one more if there is a remainder. Topics with equal partition counts and subscribers are
+ * co-partitioned, which keeps joins local. With many small topics, the first members get more load. Stateless.
  */
 public final class RangeAssignor implements Assignor {
     @Override

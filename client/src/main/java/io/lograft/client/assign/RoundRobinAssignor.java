@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Deals the partitions of all topics to the members in turn, passing over members that do not read the topic. Even
- * where all members read the same topics; a change of members moves almost everything. Stateless.
+ * Assigns the partitions of all topics to the members in turn, skipping members that do not subscribe to the topic. The
+ * result is even if all have the same subscription. A membership change moves almost all partitions. Stateless.
  */
 public final class RoundRobinAssignor implements Assignor {
     @Override

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Which of the partitions that members say they own count. Where two claim one, the later generation is right; where
- * both are of one generation, which must not happen, neither is, and the partition is treated as unowned. Pure.
+ * The sticky assignor's view of which member owns which partition. If two members claim one, the later generation wins.
+ * If their generations are equal, which should not happen, the partition is treated as unowned. Pure.
  *
  * @param owned the partitions that each member owns, as far as the topics exist; in the order of {@link #members}
  * @param disputed partitions claimed by two members of one generation
@@ -23,8 +23,8 @@ record StickyClaims(
         Map<TopicPartition, String> former) {
 
     static StickyClaims of(Map<String, Integer> partitionCounts, Map<String, MemberSubscription> members) {
-        // Of members that own more than their share, the first ones keep more. Kafka takes them in the order of a hash
-        // table of Java, which is defined as well, so that this is the order here, too.
+        // Among members above their quota, the first ones keep more. Kafka visits them in HashMap order, so this does
+        // too.
         Map<String, List<TopicPartition>> owned = new HashMap<>();
         Map<TopicPartition, String> owners = new HashMap<>();
         Set<TopicPartition> disputed = new HashSet<>();

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The order of the members and the subscribers of each topic, for all assignors. Pure. */
+/** Sorts a group's members and finds the subscribers of each topic, for all client-side assignors. Pure. */
 final class SubscribedMembers {
     private SubscribedMembers() {}
 

@@ -11,10 +11,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The sticky assignment where members read different topics: each member keeps the partitions that it owns and still
- * reads, the others go to the member with the fewest, and then partitions move one by one from members that have more
- * to members that have less, until no move makes it more even. Each such move brings two members' counts closer
- * together, so that there is an end. Used for one assignment.
+ * The algorithm of {@link CooperativeStickyAssignor} for members with different subscriptions. Each member keeps the
+ * partitions that it owns and still subscribes to. The rest go to the least loaded members. Then single partitions move
+ * until no move improves the balance. This terminates, because each move brings two members' counts closer. An instance
+ * computes one assignment.
  */
 final class UnequalSubscriptions {
     private final Map<String, Integer> partitionCounts;
@@ -31,7 +31,7 @@ final class UnequalSubscriptions {
     private boolean isRevoking;
 
     /**
-     * An assignment.
+     * Prepares an assignment.
      *
      * @param readers the members that read each topic; topics without partitions or members are not in it
      */
@@ -122,7 +122,7 @@ final class UnequalSubscriptions {
         return topicsOf.get(member).stream().mapToInt(partitionCounts::get).sum();
     }
 
-    /** Moves of these partitions those that make it more even; true if there was one. */
+    /** Moves those of the partitions that improve the balance. Returns true if any moved. */
     private boolean balance(List<TopicPartition> movable) {
         boolean isChanged = false;
         boolean isMoving = true;

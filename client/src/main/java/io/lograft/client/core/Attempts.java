@@ -4,8 +4,8 @@ import io.lograft.model.Backoff;
 import io.lograft.model.Failure;
 
 /**
- * The driver of one call. It makes attempts along a {@link Route}, with growing pauses, until one succeeds, the {@link
- * RetryRule} allows no other, or the time is over. Owned by: client loop.
+ * The retry loop of one SDK call. It makes attempts through a {@link Route} with growing backoff, until one succeeds,
+ * the {@link RetryRule} forbids a retry, or the deadline passes. Owned by: client loop.
  */
 public final class Attempts<R> {
     private final Route<R> route;
@@ -16,16 +16,16 @@ public final class Attempts<R> {
     private boolean mayBeDone;
     private long attemptStartMs;
 
-    /** How long the failed attempts took, without the pauses. */
+    /** The total duration of the failed attempts, excluding backoff. */
     private long waitedMs;
 
-    /** The time, and the receiver of the call's outcome. */
+    /** Provides the clock and the timer, and receives the call's result. */
     public interface Port<R> {
         long nowMs();
 
         void schedule(Runnable task, long delayMs);
 
-        /** Is called once, with an answer or a failure. */
+        /** Called once, with a response or a failure. */
         void ended(R answer, Failure failure, boolean wasRepeated, boolean mayBeDone);
     }
 
@@ -48,7 +48,7 @@ public final class Attempts<R> {
         return count;
     }
 
-    /** The last attempt may have taken effect, although it has failed. */
+    /** Records that the last attempt may have taken effect, although it failed. */
     public void doubt() {
         mayBeDone = true;
     }
@@ -67,8 +67,8 @@ public final class Attempts<R> {
     }
 
     /**
-     * The time for a request that is sent now. The first attempts are short, to get past brokers that hang. Later ones
-     * get half of what was waited in vain, so that a cluster which is only slow can answer.
+     * Returns the timeout for a request that is sent now. Early attempts are short, to skip brokers that hang. Later
+     * ones get half the total time of the failed attempts, so that a slow cluster can respond.
      */
     public long timeoutMs() {
         return Math.min(Math.max(rule.firstAttemptMs(), waitedMs / 2), leftMs());
@@ -78,12 +78,12 @@ public final class Attempts<R> {
         port.ended(answer, null, count > 1, mayBeDone);
     }
 
-    /** Makes another attempt after the usual pause, or ends the call with this failure. */
+    /** Retries after the default backoff, or ends the call with this failure. */
     public void fail(Failure failure) {
         fail(failure, Backoff.REQUESTS.delayMs(count));
     }
 
-    /** The same with a pause of the route's choice. */
+    /** Retries after the given backoff, or ends the call with this failure. */
     public void fail(Failure failure, long pauseMs) {
         waitedMs += port.nowMs() - attemptStartMs;
         if (rule.repeatsAfter(failure) && port.nowMs() + pauseMs < deadlineMs) {

@@ -11,7 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The client's view of the cluster at one moment. Immutable; published to all threads by one volatile write.
+ * The SDK's snapshot of the cluster metadata: brokers, topics and partition leaders. Immutable; published to all
+ * threads by one volatile write.
  *
  * @param clusterId empty before the first answer
  * @param index index of the newest metadata change in it
@@ -23,9 +24,9 @@ public record ClusterView(
     public static final ClusterView EMPTY = new ClusterView("", 0, -1, Map.of(), Map.of());
 
     /**
-     * A broker's address as it told it, and its rack, which is empty for none.
+     * A broker's advertised address and its rack, which is empty for none.
      *
-     * @param isBlocked the controller has moved its leaderships away, because a network thread of it stands still
+     * @param isBlocked the controller has moved its leaderships away, because one of its network threads is stalled
      */
     public record Broker(
             int id,
@@ -35,17 +36,17 @@ public record ClusterView(
             String rack,
             Optional<ServerAddress> external,
             boolean isBlocked) {
-        /** One that is not blocked. */
+        /** Creates a broker that is not blocked. */
         public Broker(int id, String host, int port, boolean isFenced, String rack, Optional<ServerAddress> external) {
             this(id, host, port, isFenced, rack, external, false);
         }
 
-        /** Without an address for clients outside the brokers' network. */
+        /** Creates a broker without an external address. */
         public Broker(int id, String host, int port, boolean isFenced, String rack) {
             this(id, host, port, isFenced, rack, Optional.empty());
         }
 
-        /** Without a rack. */
+        /** Creates a broker without a rack. */
         public Broker(int id, String host, int port, boolean isFenced) {
             this(id, host, port, isFenced, "");
         }
@@ -57,12 +58,12 @@ public record ClusterView(
      * @param partitionsAddedMs when partitions were added, by the first number of each addition
      */
     public record Topic(String name, TopicId id, List<Partition> partitions, Map<Integer, Long> partitionsAddedMs) {
-        /** With the partitions that it was made with. */
+        /** Creates a topic to which no partitions were added. */
         public Topic(String name, TopicId id, List<Partition> partitions) {
             this(name, id, partitions, Map.of());
         }
 
-        /** True where the partition is known to have come after this time. */
+        /** Returns true if the partition is known to have been added after this time. */
         public boolean isAddedAfter(int partition, long timeMs) {
             return partitionsAddedMs.entrySet().stream()
                     .anyMatch(added -> added.getKey() <= partition && added.getValue() > timeMs);
@@ -75,18 +76,21 @@ public record ClusterView(
      * @param leader -1 while there is none
      */
     public record Partition(int leader, int leaderEpoch, List<Integer> isr, OffsetGaps gaps) {
-        /** One that has skipped no offsets. */
+        /** Creates a partition without offset gaps. */
         public Partition(int leader, int leaderEpoch, List<Integer> isr) {
             this(leader, leaderEpoch, isr, OffsetGaps.NONE);
         }
 
-        /** Of which only the leader is known. */
+        /** Creates a partition whose ISR is unknown. */
         public Partition(int leader, int leaderEpoch) {
             this(leader, leaderEpoch, List.of());
         }
     }
 
-    /** The brokers that a question to all waits for. A blocked one counts as fenced, unless no other is live. */
+    /**
+     * Returns the brokers that a request to all brokers waits for. A blocked one counts as fenced, unless no other is
+     * live.
+     */
     public List<Integer> answeringBrokers() {
         List<Broker> live =
                 brokers.values().stream().filter(broker -> !broker.isFenced()).toList();
@@ -119,7 +123,7 @@ public record ClusterView(
         return topics.values().stream().filter(topic -> topic.id().equals(id)).findFirst();
     }
 
-    /** Why the view lacks this partition. Null if it has it. */
+    /** Returns the error for an unknown topic or partition, or null if the view has the partition. */
     public Failure absenceOf(TopicPartition partition) {
         Topic topic = topics.get(partition.topic());
         if (topic == null) {
@@ -134,12 +138,12 @@ public record ClusterView(
                                 + partition.partition());
     }
 
-    /** A partition that the view has. */
+    /** Returns a partition, which must be in the view. */
     public Partition partition(TopicPartition partition) {
         return topics.get(partition.topic()).partitions().get(partition.partition());
     }
 
-    /** None for a partition that the view lacks. */
+    /** Returns the partition's offset gaps, or none if it is unknown. */
     public OffsetGaps gapsOf(TopicPartition partition) {
         return absenceOf(partition) == null ? partition(partition).gaps() : OffsetGaps.NONE;
     }

@@ -8,15 +8,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Decides whether a client uses the addresses that brokers have for clients outside their network. It does if it was
- * given one of them. For any other client, an address such as {@code localhost:7410} may belong to another cluster. Pure.
+ * Decides whether the SDK connects to the brokers' advertised external addresses. It does if one of them is a bootstrap
+ * address. For any other client, an address such as {@code localhost:7410} may belong to another cluster. Pure.
  */
 public final class ExternalAddresses {
     private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "::1");
 
     private ExternalAddresses() {}
 
-    /** By the brokers' ids; empty for a client that came another way. */
+    /** Returns the external addresses by broker id, or an empty map if none is a bootstrap address. */
     public static Map<Integer, ServerAddress> of(
             List<ServerAddress> bootstrap, Collection<ClusterView.Broker> brokers) {
         Map<Integer, ServerAddress> external = new HashMap<>();

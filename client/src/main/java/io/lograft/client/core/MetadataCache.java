@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The newest state of the cluster that the client has received. Never goes back in time: an older state is ignored, and
- * a partition's leader is replaced only by one of a later epoch. The first cluster id counts; another one is refused.
- * Owned by: client loop; the views that it hands out may go anywhere.
+ * Caches the newest cluster metadata that the SDK has received. It ignores older updates, and replaces a partition's
+ * leader only by one of a later epoch. It keeps the first cluster id, and rejects any other. Owned by: client loop; its
+ * views may be shared with any thread.
  */
 public final class MetadataCache {
 
@@ -28,7 +28,7 @@ public final class MetadataCache {
         return view;
     }
 
-    /** Takes in a message of a watch. */
+    /** Applies an update from the metadata subscription. */
     public Outcome apply(MetadataUpdate update) {
         if (!view.isEmpty() && !view.clusterId().equals(update.clusterId())) {
             return Outcome.OTHER_CLUSTER;
@@ -41,7 +41,8 @@ public final class MetadataCache {
         update.removedBrokers().forEach(brokers::remove);
         Map<String, ClusterView.Topic> topics = new HashMap<>(view.topics());
         if (update.isFull()) {
-            // A hidden topic stays: its producers and readers get denials, and go on once the right is back.
+            // A hidden topic stays cached. Its producers and consumers get authorization errors, and continue once they
+            // have permission again.
             topics.values()
                     .removeIf(topic -> !update.hiddenMarks().contains(topic.id().mark()));
         }
@@ -55,7 +56,7 @@ public final class MetadataCache {
      * Applies the leader hint of a broker that refused a request as not the leader.
      *
      * @param broker the leader, with its address; null where the partition has none
-     * @return true if it was news
+     * @return true if the view changed
      */
     public boolean applyHint(TopicId topicId, int partition, ClusterView.Broker broker, int leaderEpoch) {
         ClusterView.Topic topic = view.topic(topicId).orElse(null);
@@ -84,7 +85,7 @@ public final class MetadataCache {
         return true;
     }
 
-    /** The topic with, for each partition, the later of the leader it names and the one known. */
+    /** Returns the topic, keeping each cached partition that has a later leader epoch. */
     private ClusterView.Topic newest(ClusterView.Topic topic) {
         ClusterView.Topic known = view.topics().get(topic.name());
         if (known == null || !known.id().equals(topic.id())) {

@@ -1,8 +1,8 @@
 package io.lograft.client.core;
 
 /**
- * How long to wait for something that metadata may show: one timeout counts from a broker's first answer, since nothing
- * is known before, and a longer one limits the whole wait. Pure.
+ * Limits how long the SDK waits for something, such as a topic, to appear in the metadata. One timeout starts at a
+ * broker's first response, and a longer one limits the whole wait. Pure.
  */
 public final class MetadataDeadline {
     /** The interval of checks until a broker answers. */
@@ -15,17 +15,17 @@ public final class MetadataDeadline {
     private long answeredMs = NOT_ANSWERED;
 
     /**
-     * Begins to wait.
+     * Starts the wait.
      *
-     * @param timeoutMs with a broker that answers
-     * @param timeoutMsMax in all
+     * @param timeoutMs the timeout from a broker's first response
+     * @param timeoutMsMax the total timeout
      */
     public MetadataDeadline(long timeoutMs, long timeoutMsMax, long nowMs) {
         this.timeoutMs = timeoutMs;
         this.endMs = nowMs + timeoutMsMax;
     }
 
-    /** How long to wait before looking again; 0 or less where it has been long enough. */
+    /** Returns the delay until the next check, or 0 or less after the deadline. */
     public long leftMs(boolean isAnswered, long nowMs) {
         if (!isAnswered) {
             answeredMs = NOT_ANSWERED;

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * One message of a metadata watch.
+ * A full or incremental metadata update that a broker pushes to the SDK.
  *
  * @param index index of the change that it brings the client to
  * @param isFull true: it holds everything; false: only changes
@@ -21,7 +21,7 @@ public record MetadataUpdate(
         List<ClusterView.Topic> topics,
         List<String> removedTopics,
         Set<Long> hiddenMarks) {
-    /** Where nothing is hidden. */
+    /** Creates an update without hidden topics. */
     public MetadataUpdate(
             long index,
             boolean isFull,

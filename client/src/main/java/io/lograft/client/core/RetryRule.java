@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** How long the first attempt of a call may take, and after which failures there is another. */
+/** The retry policies of SDK calls. Each has a timeout for the first attempt, and the errors that are retried. */
 public enum RetryRule {
     /** A topic, partition or broker that one broker does not know is unknown to the others too. */
     ANY_BROKER(5_000, retriableBut(ErrorCode.UNKNOWN_TOPIC, ErrorCode.UNKNOWN_PARTITION, ErrorCode.UNKNOWN_BROKER)),
 
     /**
-     * A change that may take long is not given up for another broker's attempt. It is made again only if nothing came
-     * of it or the connection broke, because the broker has tried for long enough itself.
+     * For long-running changes. An attempt has no timeout of its own. It is retried only if it had no effect or the
+     * connection broke, because the broker has already tried for long enough.
      */
     LONG_CHANGE(
             Long.MAX_VALUE,
@@ -36,7 +36,7 @@ public enum RetryRule {
     /** A command or settlement is not sent again while a queue's leader may still carry it out, and count it. */
     QUEUE_CHANGE(Long.MAX_VALUE, ErrorCode::isRetriable),
 
-    /** The caller decides what follows a failure. */
+    /** No retries. The caller handles a failure. */
     ONCE(Long.MAX_VALUE, code -> false);
 
     private final long firstAttemptMs;

@@ -1,8 +1,11 @@
 package io.lograft.client.core;
 
-/** The way of one call to the brokers that can answer it, such as any broker, a coordinator or the leaders. */
+/**
+ * Routes the attempts of one SDK call to the brokers that can serve it: any broker, a coordinator, or the partition
+ * leaders.
+ */
 @FunctionalInterface
 public interface Route<R> {
-    /** Finds the brokers, asks them once, and tells {@code attempts} the outcome. */
+    /** Finds the brokers, sends the request once, and reports the result to {@code attempts}. */
     void attempt(Attempts<R> attempts);
 }

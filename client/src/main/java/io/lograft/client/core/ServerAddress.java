@@ -4,7 +4,7 @@ import io.lograft.model.AddressText;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Where a broker listens. */
+/** The host and port of a broker. */
 public record ServerAddress(String host, int port) {
     private static final int DEFAULT_PORT = 7400;
 
@@ -15,8 +15,8 @@ public record ServerAddress(String host, int port) {
     }
 
     /**
-     * Reads {@code host:port,host:port,…}; a port that is left out is 7400, an empty part counts for nothing, an IPv6
-     * address stands in brackets. Throws IllegalArgumentException for anything else.
+     * Parses {@code host:port,host:port,…}. The default port is 7400, empty parts are ignored, and IPv6 addresses need
+     * brackets. Throws IllegalArgumentException for anything else.
      */
     public static List<ServerAddress> parseList(String text) {
         List<ServerAddress> addresses = new ArrayList<>();

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides which troubles to tell: those that last for a while, each once, and again rarely while it goes on. Owned by:
- * one thread.
+ * Rate-limits the SDK's warnings. A problem is reported once it has lasted five seconds, and then every five minutes.
+ * Not thread-safe.
  */
 public final class WarningSchedule {
     /** A problem that ends sooner is not worth a warning. */

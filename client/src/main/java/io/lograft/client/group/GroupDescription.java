@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A group with its members and how far it got.
+ * A consumer group with its members, committed offsets and lag.
  *
  * <pre>{@code
  * GroupDescription group = admin.groups().describe("billing");
@@ -47,7 +47,7 @@ public record GroupDescription(
      * System.out.println(group.coordinator().address());
      * }</pre>
      *
-     * @param address as it tells it, {@code host:port}
+     * @param address its advertised {@code host:port}
      */
     public record Coordinator(int brokerId, String address) {}
 
@@ -88,7 +88,8 @@ public record GroupDescription(
     }
 
     /**
-     * How far the group got in a partition. A value that its leader did not tell in time is empty, too.
+     * The group's committed offset and lag in one partition. A value is also empty if the leader did not respond in
+     * time.
      *
      * <pre>{@code
      * boolean isLate = partition.lagTime().map(age -> age.toSeconds() > 60).orElse(false);

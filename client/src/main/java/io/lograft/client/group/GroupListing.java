@@ -1,7 +1,7 @@
 package io.lograft.client.group;
 
 /**
- * A group in the list of all groups.
+ * A summary of one group, as {@link Groups#list} returns it.
  *
  * <pre>{@code
  * for (GroupListing group : admin.groups().list()) {
@@ -11,8 +11,8 @@ package io.lograft.client.group;
  *
  * <p>Immutable.
  *
- * @param state {@code Empty}, {@code PreparingRebalance}, {@code CompletingRebalance}, {@code Reconciling} or {@code
- *     Stable}
+ * @param state {@code Empty}, {@code PreparingRebalance}, {@code CompletingRebalance}, {@code Reconciling} or
+ *     {@code Stable}
  * @param kind {@code consumer} where the coordinator assigns, {@code classic} where a member does
  * @param coordinator id of the broker that coordinates it
  */

@@ -18,9 +18,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Which partitions a group has to do with: those that it committed in, and those that members own, by name. Pure.
+ * The committed offsets and partition owners of a group, from which the admin API computes its description and lag.
+ * Pure.
  *
- * @param owners in order
+ * @param owners sorted by partition
  */
 record GroupProgress(Map<TopicPartition, Long> committed, Map<TopicPartition, Owner> owners, ClusterView view) {
     private static final String CONSUMERS = "consumer";
@@ -49,7 +50,10 @@ record GroupProgress(Map<TopicPartition, Long> committed, Map<TopicPartition, Ow
         return new GroupProgress(committed, owners, view);
     }
 
-    /** Others may use the classic protocol with bytes of their own. */
+    /**
+     * Returns true for a classic group of consumers. Other users of the classic protocol have their own assignment
+     * format.
+     */
     private static boolean isAssignedByMembers(GroupDescription group) {
         return group.getKind().equals("classic") && group.getProtocolType().equals(CONSUMERS);
     }
@@ -63,7 +67,7 @@ record GroupProgress(Map<TopicPartition, Long> committed, Map<TopicPartition, Ow
         }
     }
 
-    /** All of them, in order. */
+    /** Returns all partitions that have a committed offset or an owner, sorted. */
     TreeSet<TopicPartition> partitions() {
         TreeSet<TopicPartition> all = new TreeSet<>(committed.keySet());
         all.addAll(owners.keySet());
@@ -83,8 +87,8 @@ record GroupProgress(Map<TopicPartition, Long> committed, Map<TopicPartition, Ow
     }
 
     /**
-     * Records between these offsets and the ends, as far as they are still there; empty for a group of which, or of
-     * whose partitions, something is not known.
+     * Returns the number of retained records between the committed offsets and the ends, or empty if any offset is
+     * unknown.
      */
     static OptionalLong lag(
             ClusterView view,

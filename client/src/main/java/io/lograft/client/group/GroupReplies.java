@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
-/** Messages of the group service as values of the public API. Pure. */
+/** Converts between the Protobuf messages of the group service and the SDK's public types. Pure. */
 final class GroupReplies {
     private GroupReplies() {}
 
@@ -33,7 +33,7 @@ final class GroupReplies {
         return new GroupListing(group.getGroupId(), group.getState(), group.getKind(), group.getMemberCount(), broker);
     }
 
-    /** Why a group was not described or deleted; null for no reason. */
+    /** Returns why a group was not described or deleted, or null on success. */
     static Failure refusal(List<io.lograft.proto.v1.GroupDescription> groups) {
         if (groups.isEmpty()) {
             return new Failure(ErrorCode.INTERNAL, "the coordinator sent an empty response");
@@ -41,7 +41,7 @@ final class GroupReplies {
         return groups.get(0).hasFailure() ? failure(groups.get(0).getFailure(), "") : null;
     }
 
-    /** Why offsets were not committed: the first reason, null for none. */
+    /** Returns the first error of an offset commit, or null on success. */
     static Failure refusal(List<TopicPartition> partitions, CommitOffsetsResponse answer) {
         for (int i = 0; i < answer.getResultsCount(); i++) {
             if (answer.getResults(i).hasFailure()) {

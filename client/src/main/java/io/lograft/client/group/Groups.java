@@ -39,8 +39,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * An operator's calls about consumer groups. Finds their coordinators by itself; a call that fails for a passing reason
- * is tried again for the request time-out.
+ * Admin API for consumer groups. It finds their coordinators, and retries retriable errors until the request timeout.
  *
  * <pre>{@code
  * Groups groups = cluster.admin().groups();
@@ -49,8 +48,8 @@ import java.util.stream.Collectors;
  * groups.alter("billing", Map.of(moves.get(0).topicPartition(), moves.get(0).after()));
  * }</pre>
  *
- * <p>May be used by many threads at once; has no state and is not closed. The blocking methods throw {@link
- * LograftException}; the futures of the others fail with it.
+ * <p>Thread-safe and stateless; it need not be closed. Blocking methods throw {@link LograftException}, and futures
+ * fail with it.
  */
 public final class Groups {
     /** A partition without a leader is not waited for longer than this; its numbers are left out then. */
@@ -59,26 +58,24 @@ public final class Groups {
     /** How many groups are asked about at once. */
     private static final int GROUPS_AT_A_TIME = 100;
 
-    /** The generation in commits that are no member's. */
+    /** The generation for commits by a non-member. */
     private static final int FROM_OUTSIDE = -1;
 
     private final Session session;
     private final long timeoutMs;
 
-    /** For {@code Admin}, which hands it out. */
+    /** For internal use. Call {@code Admin.groups()} instead. */
     public Groups(Session session, Duration timeout) {
         this.session = session;
         this.timeoutMs = timeout.toMillis();
     }
 
-    /**
-     * All groups, in order of their ids. One whose coordinator changes at this moment may be missing.
-     */
+    /** Returns all groups, ordered by id. A group whose coordinator is changing may be missing. */
     public List<GroupListing> list() {
         return join(listAsync());
     }
 
-    /** The same without waiting. */
+    /** Lists all groups asynchronously. See {@link #list}. */
     public CompletableFuture<List<GroupListing>> listAsync() {
         Calls.Question<ListGroupsRequest, ListGroupsResponse> question = new Calls.Question<>(
                 GroupServiceGrpc.getListGroupsMethod(), ListGroupsRequest.getDefaultInstance(), answer -> null);
@@ -92,14 +89,13 @@ public final class Groups {
     }
 
     /**
-     * How many records each of these groups has still to process, in all its partitions together; empty for a group of
-     * which something could not be found out in time.
+     * Returns the total lag of each group in records. A group's value is empty if it could not be determined in time.
      */
     public Map<String, OptionalLong> lags(Collection<String> groupIds) {
         return join(lagsAsync(groupIds));
     }
 
-    /** The same without waiting. */
+    /** Computes the lag of groups asynchronously. See {@link #lags}. */
     public CompletableFuture<Map<String, OptionalLong>> lagsAsync(Collection<String> groupIds) {
         long offsetsMs = Math.min(timeoutMs, OFFSETS_MS_MAX);
         return inWaves(groupIds, groupId -> committedAsync(groupId, offsetsMs).exceptionally(unknown -> null))
@@ -148,7 +144,7 @@ public final class Groups {
         return session.offsets().askEach(ages, Math.min(timeoutMs, OFFSETS_MS_MAX));
     }
 
-    /** Asks about each group, but only about so many at once. */
+    /** Runs a query for each group, with limited concurrency. */
     private static <T> CompletableFuture<Map<String, T>> inWaves(
             Collection<String> groupIds, Function<String, CompletableFuture<T>> question) {
         Map<String, CompletableFuture<T>> answers = new TreeMap<>();
@@ -167,12 +163,12 @@ public final class Groups {
                 });
     }
 
-    /** A group, its members, and how far it is behind. Throws with UNKNOWN_GROUP where there is none of this id. */
+    /** Describes a group, its members and its lag. Throws with UNKNOWN_GROUP if it does not exist. */
     public GroupDescription describe(String groupId) {
         return join(describeAsync(groupId));
     }
 
-    /** The same without waiting. */
+    /** Describes a group asynchronously. See {@link #describe}. */
     public CompletableFuture<GroupDescription> describeAsync(String groupId) {
         Calls.Question<DescribeGroupsRequest, DescribeGroupsResponse> question = new Calls.Question<>(
                 GroupServiceGrpc.getDescribeGroupsMethod(),
@@ -199,12 +195,12 @@ public final class Groups {
                         .thenApply(age -> GroupReplies.description(group, progress, latest.found(), age.found())));
     }
 
-    /** A group's committed offsets in topics that exist; nothing where there is no such group. */
+    /** Returns a group's committed offsets in existing topics, or an empty map if the group does not exist. */
     public Map<TopicPartition, Long> committed(String groupId) {
         return join(committedAsync(groupId));
     }
 
-    /** The same without waiting. */
+    /** Fetches a group's committed offsets asynchronously. See {@link #committed}. */
     public CompletableFuture<Map<TopicPartition, Long>> committedAsync(String groupId) {
         return committedAsync(groupId, timeoutMs);
     }
@@ -221,21 +217,21 @@ public final class Groups {
     }
 
     /**
-     * Works out the offsets of a target in partitions, without changing anything. Targets outside a log are brought to
-     * its start or its end. A shift says nothing about partitions in which the group has committed nothing: they are
-     * left out. Throws with UNKNOWN_TOPIC or UNKNOWN_PARTITION for partitions that do not exist.
+     * Computes an offset reset for these partitions, without applying it. A target outside a log is clamped to its
+     * start or end. A shift omits partitions without a committed offset. Throws with UNKNOWN_TOPIC or UNKNOWN_PARTITION
+     * if a partition does not exist.
      */
     public List<OffsetMove> plan(String groupId, OffsetTarget target, Collection<TopicPartition> partitions) {
         return join(planAsync(groupId, target, partitions));
     }
 
-    /** The same without waiting. */
+    /** Computes an offset reset asynchronously. See {@link #plan(String, OffsetTarget, Collection)}. */
     public CompletableFuture<List<OffsetMove>> planAsync(
             String groupId, OffsetTarget target, Collection<TopicPartition> partitions) {
         return plan(committedAsync(groupId), target, partitions);
     }
 
-    /** The same for a reader that is no group, and has these positions. */
+    /** Computes an offset reset from these positions instead of a group's committed offsets. */
     public List<OffsetMove> planFrom(
             Map<TopicPartition, Long> positions, OffsetTarget target, Collection<TopicPartition> partitions) {
         return join(plan(CompletableFuture.completedFuture(positions), target, partitions));
@@ -292,14 +288,14 @@ public final class Groups {
     }
 
     /**
-     * Sets a group's committed offsets in these partitions; the group is made where it does not exist. Throws with
-     * GROUP_NOT_EMPTY while the group has members.
+     * Sets a group's committed offsets in these partitions, and creates the group if necessary. Throws with
+     * GROUP_NOT_EMPTY while it has members.
      */
     public void alter(String groupId, Map<TopicPartition, Long> offsets) {
         join(alterAsync(groupId, offsets));
     }
 
-    /** The same without waiting. */
+    /** Sets a group's committed offsets asynchronously. See {@link #alter}. */
     public CompletableFuture<Void> alterAsync(String groupId, Map<TopicPartition, Long> offsets) {
         List<TopicPartition> partitions = offsets.keySet().stream().sorted().toList();
         return view().thenCompose(view -> {
@@ -326,7 +322,7 @@ public final class Groups {
         join(deleteAsync(groupId));
     }
 
-    /** The same without waiting. */
+    /** Deletes a group asynchronously. See {@link #delete}. */
     public CompletableFuture<Void> deleteAsync(String groupId) {
         Calls.Question<DeleteGroupsRequest, DeleteGroupsResponse> question = new Calls.Question<>(
                 GroupServiceGrpc.getDeleteGroupsMethod(),
@@ -340,8 +336,8 @@ public final class Groups {
     }
 
     /**
-     * Deletes a group's committed offsets in these partitions. Throws for a topic that a member subscribes to; the
-     * offsets in other topics are deleted all the same.
+     * Deletes a group's committed offsets in these partitions. Throws if a member subscribes to one of the topics, but
+     * still deletes the offsets in the others.
      */
     public void deleteOffsets(String groupId, Collection<TopicPartition> partitions) {
         join(view().thenCompose(view -> {

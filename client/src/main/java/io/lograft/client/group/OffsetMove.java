@@ -4,7 +4,7 @@ import io.lograft.model.TopicPartition;
 import java.util.OptionalLong;
 
 /**
- * How a group's offset in one partition is to change.
+ * A planned reset of a group's committed offset in one partition.
  *
  * <pre>{@code
  * for (OffsetMove move : admin.groups().plan("billing", OffsetTarget.earliest(), partitions)) {
@@ -21,7 +21,7 @@ import java.util.OptionalLong;
 public record OffsetMove(TopicPartition topicPartition, OptionalLong before, long after, Bound bound) {
 
     /**
-     * Whether a target was outside the log and was brought to one of its ends.
+     * Whether the target was clamped to the start or the end of the log.
      *
      * <pre>{@code
      * boolean isAsAskedFor = move.bound() == OffsetMove.Bound.NONE;
@@ -33,7 +33,7 @@ public record OffsetMove(TopicPartition topicPartition, OptionalLong before, lon
         LOG_END
     }
 
-    /** The move to a target, or to the end of the log that is next to it; {@code committed} is null for nothing. */
+    /** Returns the move to a target, clamped to the log. {@code committed} is null if there is no committed offset. */
     static OffsetMove to(TopicPartition partition, Long committed, long target, long logStart, long logEnd) {
         OptionalLong before = committed == null ? OptionalLong.empty() : OptionalLong.of(committed);
         if (target < logStart) {

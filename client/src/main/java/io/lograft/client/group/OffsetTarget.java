@@ -3,7 +3,7 @@ package io.lograft.client.group;
 import java.time.Instant;
 
 /**
- * Where the offsets of a group are moved to.
+ * The target of an offset reset: the earliest or latest offset, a given offset, a timestamp, or a shift.
  *
  * <pre>{@code
  * OffsetTarget yesterday = OffsetTarget.timestamp(Instant.now().minus(Duration.ofDays(1)));
@@ -26,43 +26,43 @@ public record OffsetTarget(Kind kind, long value) {
     public enum Kind {
         /** The oldest record. */
         EARLIEST,
-        /** Behind the newest record. */
+        /** The offset after the newest record. */
         LATEST,
         /** The given offset. */
         OFFSET,
-        /** The first record at or after the given time; behind the newest where there is none. */
+        /** The first record at or after the given time, or the log's end if there is none. */
         TIMESTAMP,
         /** A number of records forward of the committed offset, or back for a negative number. */
         SHIFT
     }
 
-    /** The oldest record. */
+    /** Targets the oldest record. */
     public static OffsetTarget earliest() {
         return new OffsetTarget(Kind.EARLIEST, 0);
     }
 
-    /** Behind the newest record. */
+    /** Targets the offset after the newest record. */
     public static OffsetTarget latest() {
         return new OffsetTarget(Kind.LATEST, 0);
     }
 
-    /** An offset. */
+    /** Targets this offset. */
     public static OffsetTarget offset(long offset) {
         return new OffsetTarget(Kind.OFFSET, offset);
     }
 
-    /** The first record at or after this time. */
+    /** Targets the first record at or after this time. */
     public static OffsetTarget timestamp(Instant time) {
         return new OffsetTarget(Kind.TIMESTAMP, time.toEpochMilli());
     }
 
-    /** This many records forward, or back for a negative number. */
+    /** Shifts the committed offset forward by this many records, or back for a negative number. */
     public static OffsetTarget shift(long records) {
         return new OffsetTarget(Kind.SHIFT, records);
     }
 
     /**
-     * The offset that this is in a log, before it is brought into its bounds.
+     * Resolves this target to an offset, without clamping it to the log.
      *
      * @param committed the group's offset; the log start where it has none
      * @param found the offset at the target's time, -1 for none

@@ -3,7 +3,7 @@ package io.lograft.client.queue;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The work on one record of a queue, which goes on after the call has returned. It is called by several threads at once.
+ * Processes one record of a queue asynchronously. Several threads call it concurrently.
  *
  * <pre>{@code
  * worker.processAsync(16, delivery -> producer.send(ProducerRecord.of("invoices", delivery.record().valueText())));

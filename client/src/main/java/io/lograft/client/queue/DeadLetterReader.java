@@ -18,14 +18,14 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
- * Reads where a queue's dead letters came from. Its position is that of the consumer group {@code QUEUE.redrive}, so each
- * dead letter is read once. Other queues' dead letters in the same topic are skipped.
+ * Reads the original offsets of a queue's dead letters, for a client-side redrive. It commits its position in the group
+ * {@code QUEUE.redrive}, so each dead letter is read once. It skips other queues' dead letters in the same topic.
  */
 final class DeadLetterReader {
     private static final String HEADER = "__dlq.errors.";
     private static final Duration POLL = Duration.ofMillis(200);
 
-    /** Where records died. The topic's id is empty if a broker of 0.3.0 wrote the letters. */
+    /** The partition that dead letters came from. The topic id is empty if a broker of 0.3.0 wrote them. */
     record Source(TopicPartition partition, String topicId) {
         /** False if the topic was recreated since. */
         boolean isIn(ClusterView view) {
@@ -38,11 +38,13 @@ final class DeadLetterReader {
 
     private DeadLetterReader() {}
 
-    /** Passes on the dead letters that are there now, some at a time. Those for which the action throws come again. */
+    /**
+     * Passes the existing dead letters to the action in batches. If it throws, the next call reads that batch again.
+     */
     static void read(
             Consumer consumer, String queue, String topic, long timeoutMs, BiConsumer<Source, List<Long>> action) {
         List<TopicPartition> partitions = consumer.partitionsOf(topic);
-        // A record that dies again meanwhile must not be chased.
+        // Stop at the current end, so that a record that fails again is not redriven in a loop.
         Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
         consumer.assign(partitions);
         long deadlineMs = ClientLoop.nowMs() + timeoutMs;

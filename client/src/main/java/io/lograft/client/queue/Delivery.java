@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A record that this worker has leased. Settle it once.
+ * A queue record that this worker has leased. Settle it once: acknowledge, retry, reject or release it.
  *
  * <pre>{@code
  * for (Delivery delivery : worker.receive(Duration.ofSeconds(1))) {
@@ -19,9 +19,9 @@ import java.util.concurrent.CompletableFuture;
  * }
  * }</pre>
  *
- * <p>May be used by any thread, and no method blocks. The futures complete once the settlement is stored, on the client's
- * network thread. They fail with LEASE_LOST if it cannot be confirmed; the record may then be delivered again. A second
- * settlement is ignored, and returns the future of the first.
+ * <p>May be used by any thread, and no method blocks. The futures complete once the settlement is stored, on the
+ * client's network thread. They fail with LEASE_LOST if it cannot be confirmed; the record may then be delivered again.
+ * A second settlement is ignored, and returns the future of the first.
  */
 public final class Delivery {
     private final WorkerRuntime runtime;
@@ -40,47 +40,50 @@ public final class Delivery {
         return record;
     }
 
-    /** 1 for the first delivery. */
+    /** Returns the delivery count, which starts at 1. */
     public int attempt() {
         return leased.attempt();
     }
 
-    /** The record is done. */
+    /** Acknowledges the record as processed. */
     public CompletableFuture<Void> ack() {
         return settle(DeliveryOutcome.ACK);
     }
 
-    /** The attempt has failed. The record comes again after the queue's pause, unless this was its last attempt. */
+    /** Fails this attempt. The record is redelivered after the queue's backoff, unless this was its last attempt. */
     public CompletableFuture<Void> retry() {
         return retry("");
     }
 
-    /** The same with a reason, which {@code queue explain} and the dead letter show. */
+    /** Fails this attempt like {@link #retry()}, with a reason that {@code queue explain} and the dead letter show. */
     public CompletableFuture<Void> retry(String reason) {
         return settle(DeliveryOutcome.retry(reason));
     }
 
-    /** The same with another pause. Throws IllegalArgumentException for one beyond the topic's retention. */
+    /**
+     * Fails this attempt like {@link #retry()}, with this backoff. Throws IllegalArgumentException if it exceeds the
+     * topic's retention.
+     */
     public CompletableFuture<Void> retryAfter(Duration pause) {
         return settle(DeliveryOutcome.retryAfter(pause, ""));
     }
 
-    /** The record goes to the dead-letter topic at once. */
+    /** Sends the record to the dead-letter topic without further attempts. */
     public CompletableFuture<Void> reject(String reason) {
         return settle(DeliveryOutcome.reject(reason));
     }
 
-    /** Gives back a record that was not begun. No attempt is counted. */
+    /** Returns an unprocessed record to the queue, without counting an attempt. */
     public CompletableFuture<Void> release() {
         return settle(DeliveryOutcome.RELEASE);
     }
 
-    /** Starts the lease again. The record stays unsettled. */
+    /** Renews the lease. The record stays unsettled. */
     public CompletableFuture<Void> renew() {
         return settle(DeliveryOutcome.RENEW);
     }
 
-    /** Any of the above. */
+    /** Acknowledges, retries, rejects, releases or renews the record, as the outcome specifies. */
     public CompletableFuture<Void> settle(DeliveryOutcome outcome) {
         outcome.checkPause(leased.terms().retentionMs());
         if (outcome.verdict.kind() != WorkerVerdict.Kind.RENEW) {
@@ -93,7 +96,9 @@ public final class Delivery {
                         ErrorCode.INVALID_REQUEST, "the queue has share.renew.acknowledge.enable=false"));
     }
 
-    /** The future of the settlement, whenever that is made. It also fails if the lease is lost before. */
+    /**
+     * Returns a future that completes when the record's settlement is stored. It also fails if the lease is lost first.
+     */
     public CompletableFuture<Void> settled() {
         return leased.ended();
     }
@@ -103,7 +108,10 @@ public final class Delivery {
         return leased.ended().isCompletedExceptionally();
     }
 
-    /** Lets another process settle the record, by {@link Queues#settle}. See {@link QueueOptions#withReceipts}. */
+    /**
+     * Returns a receipt with which another process can call {@link Queues#settle}. See
+     * {@link QueueOptions#withReceipts}.
+     */
     public String receipt() {
         return new LeaseReceipt(
                         member,

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a worker says about a record, as a value.
+ * How a queue record is settled: acknowledged, retried, rejected, released, or its lease renewed.
  *
  * <pre>{@code
  * cluster.queues().settle("billing", receipt, DeliveryOutcome.reject("no such customer"));
@@ -40,7 +40,7 @@ public final class DeliveryOutcome {
         return new DeliveryOutcome(new WorkerVerdict(WorkerVerdict.Kind.REJECT, WorkerVerdict.BY_QUEUE, reason));
     }
 
-    /** Throws if retention would delete the record during its pause. {@code retentionMs} is -1 for none. */
+    /** Throws if retention would delete the record during its backoff. {@code retentionMs} is -1 for no limit. */
     void checkPause(long retentionMs) {
         if (retentionMs >= 0 && verdict.pauseMs() > retentionMs) {
             throw new IllegalArgumentException("a pause of " + verdict.pauseMs()

@@ -42,7 +42,7 @@ final class HandlerThreads {
         this.handler = handler;
     }
 
-    /** A handler that ends as the other one's stage does. */
+    /** Wraps an asynchronous handler in one that waits for its stage. */
     static QueueHandler awaiting(AsyncQueueHandler handler) {
         return delivery -> {
             try {
@@ -55,7 +55,7 @@ final class HandlerThreads {
         };
     }
 
-    /** A handler that ends once the records that the other one has sent are written. */
+    /** Wraps a handler in one that waits until the records that it has produced are acknowledged. */
     static QueueHandler awaitingSends(QueueHandler handler) {
         return delivery -> {
             try (HandlerSends sends = HandlerSends.begin()) {

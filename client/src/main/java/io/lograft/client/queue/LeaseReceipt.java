@@ -4,7 +4,7 @@ import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 
-/** Names a lease, so that any client can settle it. */
+/** Identifies a worker's lease on a queue record as text, so that any client can settle it. */
 record LeaseReceipt(String member, TopicPartition partition, long offset, long retentionMs) {
     private static final int FIELD_COUNT = 5;
 

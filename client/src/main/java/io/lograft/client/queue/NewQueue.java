@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A queue to be created. By default it starts at the earliest record, reads only committed transactions, and obeys
- * delays. It tries a record 10 times, with pauses from 1 second to 5 minutes, and then writes it to {@code dlq.NAME}.
+ * The definition of a queue, for {@link Queues#create}. By default it starts at the earliest record, reads only
+ * committed transactions, and honours delivery delays. It tries a record 10 times, with a backoff from 1 second to 5
+ * minutes, and then writes it to {@code dlq.NAME}.
  *
  * <pre>{@code
  * cluster.queues().create(NewQueue.of("billing", "orders").withKeyOrder().withAttempts(5));
@@ -32,7 +33,7 @@ public record NewQueue(String name, List<String> topics, Map<String, String> set
         return new NewQueue(name, topics, Map.of());
     }
 
-    /** The records of a key begin in order, with one worker at a time. */
+    /** Returns a copy that delivers each key's records in order, to one worker at a time. */
     public NewQueue withKeyOrder() {
         return withSetting(QueueKeys.ORDER, "key");
     }
@@ -41,13 +42,16 @@ public record NewQueue(String name, List<String> topics, Map<String, String> set
         return withSetting(QueueKeys.ATTEMPTS, String.valueOf(count));
     }
 
-    /** The pause after a failed attempt doubles from the first length to the longest. */
+    /** Returns a copy whose backoff doubles after each failed attempt, from {@code first} up to {@code longest}. */
     public NewQueue withBackoff(Duration first, Duration longest) {
         return withSetting(QueueKeys.BACKOFF, String.valueOf(first.toMillis()))
                 .withSetting(QueueKeys.BACKOFF_MAX, String.valueOf(longest.toMillis()));
     }
 
-    /** The topic is created if it is missing. With an empty name, dead records are only counted. */
+    /**
+     * Returns a copy with this dead-letter topic, which is created if it is missing. With an empty name, dead records
+     * are only counted.
+     */
     public NewQueue withDeadLetterTopic(String topic) {
         return withSetting(QueueKeys.DEAD_LETTER_TOPIC, topic);
     }

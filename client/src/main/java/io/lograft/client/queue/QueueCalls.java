@@ -36,7 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** The blocking calls to a queue's coordinator and to the leaders of its partitions. */
+/** Sends the blocking requests of {@link Queues} to a queue's coordinator and to the leaders of its partitions. */
 final class QueueCalls {
 
     private final Session session;
@@ -67,7 +67,7 @@ final class QueueCalls {
         return !answer(reply).getExisted() || reply.mayBeDone();
     }
 
-    /** The view once a broker has answered. */
+    /** Returns the metadata, waiting for the first if necessary. */
     ClusterView view() {
         return answer(
                 session.metadata().await(view -> !view.isEmpty(), timeoutMs).join());
@@ -82,7 +82,7 @@ final class QueueCalls {
                 .get(name);
     }
 
-    /** Leaves out topics that were deleted. */
+    /** Returns the partitions of these topics, omitting deleted topics. */
     static List<TopicPartition> partitions(ClusterView view, Collection<String> topics) {
         return topics.stream()
                 .distinct()
@@ -123,7 +123,7 @@ final class QueueCalls {
         return reports;
     }
 
-    /** Throws unless the partition only lacks a leader that answers. */
+    /** Returns a report with the failure if the leader is merely unavailable, and otherwise throws it. */
     private QueuePartitionReport unanswered(Failure failure) {
         if (!failure.code().isRetriable() || failure.code() == ErrorCode.UNKNOWN_TOPIC) {
             Failure named = failure;
@@ -137,7 +137,7 @@ final class QueueCalls {
                 .build();
     }
 
-    /** Calls until the broker's redrive is done. The time limit starts again whenever it has got further. */
+    /** Repeats the request until the broker's redrive is done. The timeout restarts whenever there is progress. */
     Queues.Redriven redrive(String queue, Collection<Queues.LetterId> chosen) {
 
         RedriveQueueRequest.Builder request = RedriveQueueRequest.newBuilder().setQueue(queue);
@@ -160,7 +160,10 @@ final class QueueCalls {
         return new Queues.Redriven(offered + skipped + postponed, offered, postponed);
     }
 
-    /** Adds each response to {@code parts}, because one that has failed may have offered letters before. */
+    /**
+     * Retries until the redrive makes progress. Adds each response to {@code parts}, because even a failed one may have
+     * offered dead letters.
+     */
     private Route<RedriveQueueResponse> untilProgress(RedriveQueueRequest request, List<RedriveQueueResponse> parts) {
         Calls.Question<RedriveQueueRequest, RedriveQueueResponse> question =
                 new Calls.Question<>(QueueServiceGrpc.getRedriveQueueMethod(), request, answer -> null);

@@ -26,7 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A worker of a queue. Any number of workers share the queue's records, however few partitions there are.
+ * A worker of a queue, like Kafka's share consumer. Any number of workers share the queue's records, regardless of the
+ * partition count.
  *
  * <pre>{@code
  * try (QueueConsumer worker = cluster.queue("billing").subscribe("orders")) {
@@ -34,9 +35,9 @@ import org.slf4j.LoggerFactory;
  * }
  * }</pre>
  *
- * <p>May be used by many threads at once. If the queue has key order, a key's next record is delivered only after the one
- * before is acknowledged. A failure that waiting does not end, such as a missing right, stops the worker and is thrown
- * as {@link LograftException}.
+ * <p>Thread-safe. If the queue has key order, a key's next record is delivered only after the previous one is
+ * acknowledged. A non-retriable error, such as a missing permission, stops the worker and is thrown as
+ * {@link LograftException}.
  */
 public final class QueueConsumer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(QueueConsumer.class);
@@ -58,12 +59,12 @@ public final class QueueConsumer implements AutoCloseable {
     private HandlerThreads handlers;
     private boolean isRenewing;
 
-    /** Makes the application's view of a record. */
+    /** Creates the application's {@code ConsumerRecord} from a decoded record. */
     public interface Records {
         ConsumerRecord of(TopicPartition partition, DecodedRecord record, BatchHeader batch);
     }
 
-    /** For {@code Lograft}, which hands it out. */
+    /** For internal use. Call {@code Lograft.queue} instead. */
     public QueueConsumer(Session session, Queues queues, Records records, String queue, QueueOptions options) {
         this.session = session;
         this.queues = queues;
@@ -73,14 +74,14 @@ public final class QueueConsumer implements AutoCloseable {
     }
 
     /**
-     * Joins the queue, once. Without topics, the worker reads those that the queue has now. A queue that does not exist
-     * is created with the defaults of {@link NewQueue}. A worker that names no topics can leave this call out.
+     * Joins the queue; call it at most once. A missing queue is created with the defaults of {@link NewQueue}. Without
+     * topics, the worker reads the queue's current topics, and the call is optional.
      */
     public QueueConsumer subscribe(String... topics) {
         return subscribe(List.of(topics));
     }
 
-    /** The same for a collection. */
+    /** Joins the queue for these topics. See {@link #subscribe(String...)}. */
     public synchronized QueueConsumer subscribe(Collection<String> topics) {
         if (runtime != null || isClosing) {
             throw new IllegalStateException("the worker has subscribed already, or is closed");
@@ -107,19 +108,22 @@ public final class QueueConsumer implements AutoCloseable {
     }
 
     /**
-     * Tells the listener instead of the log why records do not come, as when a partition has no leader. It is called on the
-     * client's own thread, so it must not block.
+     * Sends warnings to this listener instead of the log. They explain why no records arrive, for example because a
+     * partition has no leader. The listener runs on the client's network thread, so it must not block.
      */
     public void onWarning(Consumer<String> listener) {
         warningListener = Objects.requireNonNull(listener, "listener");
     }
 
-    /** Returns why some records do not come right now. Ask before you take an empty {@link #receive} for an empty queue. */
+    /**
+     * Returns the current reasons why some records do not arrive. Check them before you conclude from an empty
+     * {@link #receive} that the queue is empty.
+     */
     public List<String> currentWarnings() {
         return subscribed().currentWarnings();
     }
 
-    /** The worker's id in the queue's description. */
+    /** Returns the worker's id, as shown in the queue's description. */
     public String memberId() {
         return member;
     }
@@ -130,9 +134,9 @@ public final class QueueConsumer implements AutoCloseable {
     }
 
     /**
-     * Waits for records, and leases them for the queue's {@code share.record.lock.duration.ms}. Returns none after the
-     * timeout, or once the worker is closed. A leader that was asked is given up to a second beyond the timeout. If the
-     * thread is interrupted, it returns none and keeps its interrupt flag.
+     * Waits for records, and leases them for the queue's {@code share.record.lock.duration.ms}. A pending request to a
+     * leader may extend the timeout by up to a second. Returns an empty list after the timeout, once the worker is
+     * closed, or if the thread is interrupted; the interrupt flag stays set.
      */
     public List<Delivery> receive(Duration timeout, int recordsMax) {
         if (recordsMax < 1) {
@@ -226,7 +230,10 @@ public final class QueueConsumer implements AutoCloseable {
         threads.throwIfFailed();
     }
 
-    /** Like {@link #process}, and waits for each stage that the handler returns. So many records are in progress at once. */
+    /**
+     * Works like {@link #process}, and waits for each stage that the handler returns. At most {@code concurrency}
+     * records are in progress at once.
+     */
     public void processAsync(int concurrency, AsyncQueueHandler handler) {
         runHandlers(concurrency, HandlerThreads.awaiting(handler));
     }

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * A queue, its workers, and how its partitions stand.
+ * A queue with its settings, its workers and the progress of its partitions.
  *
  * <pre>{@code
  * QueueDescription queue = cluster.queues().describe("billing");
@@ -20,8 +20,8 @@ import java.util.SortedMap;
  * @param state {@code Empty} or {@code Stable}
  * @param settings all of them, with the brokers' defaults
  * @param topics those that the queue has started on
- * @param deadLetterTopicNeeds the settings that the dead-letter topic lacks to keep letters as well as the queue's topics keep
- *     records
+ * @param deadLetterTopicNeeds the settings that the dead-letter topic lacks to keep dead letters as well as the queue's
+ *     topics keep records
  */
 public record QueueDescription(
         String name,
@@ -48,21 +48,22 @@ public record QueueDescription(
         return partitions.stream().mapToLong(Progress::lag).sum();
     }
 
-    /** A member of either protocol. */
+    /** A worker that uses gRPC or Kafka's protocol. */
     public record Worker(String id, String clientId, String host, List<String> topics, long joinedAtMs) {}
 
     /**
-     * How one partition stands.
+     * The queue's offsets and record counts in one partition.
      *
      * @param startOffset every record below is finished; -1 if the queue has not started here, or the leader is silent
-     * @param waiting records that pause before a retry
+     * @param waiting records in backoff before a retry
      * @param behind records that wait for an earlier one of their key
      * @param dying records whose dead letter is not written yet
      * @param expired records that retention deleted before they were finished
-     * @param oldestAgeMs of the oldest unfinished record whose time has come
-     * @param obstacle why the partition as a whole does not go on, or why nothing is known of it; else empty
-     * @param holdups only from {@code explain}: up to 20, those with the most records behind them first
-     * @param unreadableDelays records whose header {@code lograft-deliver-at} is no time, since the leader loaded the queue
+     * @param oldestAgeMs the age of the oldest unfinished record that is due
+     * @param obstacle why the whole partition is blocked, or why its state is unknown; otherwise empty
+     * @param holdups up to 20 records, those that block the most others first; only {@code explain} fills it
+     * @param unreadableDelays records with an invalid {@code lograft-deliver-at} header since the leader loaded the
+     *     queue
      */
     public record Progress(
             TopicPartition partition,
@@ -81,7 +82,7 @@ public record QueueDescription(
             List<Held> holdups,
             long unreadableDelays) {
 
-        /** Without unreadable delays. */
+        /** Creates a value with {@code unreadableDelays} of 0. */
         public Progress(
                 TopicPartition partition,
                 long startOffset,

@@ -1,7 +1,7 @@
 package io.lograft.client.queue;
 
 /**
- * The work on one record of a queue. It is called by several threads at once.
+ * Processes one record of a queue. Several threads call it concurrently.
  *
  * <pre>{@code
  * worker.process(16, delivery -> bill(delivery.record().valueText()));
@@ -10,9 +10,11 @@ package io.lograft.client.queue;
 @FunctionalInterface
 public interface QueueHandler {
     /**
-     * A return acknowledges the record and an exception retries it, unless the handler has settled it itself. The worker
-     * first waits for each future of {@code Producer.send} that the handler has not joined, and retries if one fails
-     * and no stage such as {@code exceptionally} recovers from that. Give work with other futures to
+     * Processes the record. Returning acknowledges it and throwing retries it, unless the handler has settled it
+     * itself.
+     *
+     * <p>The worker first waits for each future of {@code Producer.send} that the handler has not joined. It retries
+     * the record if one fails and no stage such as {@code exceptionally} recovers. For other futures, use
      * {@link QueueConsumer#processAsync}.
      */
     void handle(Delivery delivery) throws Exception;

@@ -1,7 +1,7 @@
 package io.lograft.client.queue;
 
 /**
- * The keys of a queue's most used settings.
+ * The configuration keys of a queue's most common settings.
  *
  * <pre>{@code
  * cluster.queues().alter("billing", Map.of(QueueKeys.ATTEMPTS, "20"), List.of());

@@ -4,7 +4,7 @@ import io.lograft.client.ReadMemory;
 import java.util.Objects;
 
 /**
- * How a worker takes records.
+ * The configuration of a {@link QueueConsumer}.
  *
  * <pre>{@code
  * QueueConsumer worker = cluster.queue("billing", QueueOptions.defaults().withRecordsMax(10));
@@ -31,7 +31,10 @@ public final class QueueOptions {
         return DEFAULTS;
     }
 
-    /** The most records that one {@code receive} returns, and that a leader is asked for at once; by default 500. */
+    /**
+     * Returns a copy with this limit on the records in one {@code receive}, and in one request to a leader. The default
+     * is 500.
+     */
     public QueueOptions withRecordsMax(int count) {
         if (count < 1 || count > 100_000) {
             throw new IllegalArgumentException("recordsMax " + count + " is not in 1..100000");
@@ -39,20 +42,20 @@ public final class QueueOptions {
         return new QueueOptions(count, clientId, hasReceipts, memory);
     }
 
-    /** The worker's name in the queue's description. */
+    /** Returns a copy with this worker name, which the queue's description shows. */
     public QueueOptions withClientId(String name) {
         return new QueueOptions(recordsMax, Objects.requireNonNull(name, "name"), hasReceipts, memory);
     }
 
     /**
-     * Leases last until they expire, even if the worker is closed, so that another process can settle them by {@link
-     * Delivery#receipt}. Such a worker is not listed as a member.
+     * Returns a copy whose leases last until they expire, even if the worker is closed, so that another process can
+     * settle them by {@link Delivery#receipt}. Such a worker is not listed as a member.
      */
     public QueueOptions withReceipts() {
         return new QueueOptions(recordsMax, clientId, true, memory);
     }
 
-    /** The batches of unsettled records stay within this memory. */
+    /** Returns a copy that keeps the batches of unsettled records within this memory. */
     public QueueOptions withMemory(ReadMemory limit) {
         return new QueueOptions(recordsMax, clientId, hasReceipts, Objects.requireNonNull(limit, "limit"));
     }

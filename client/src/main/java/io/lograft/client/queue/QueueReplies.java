@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The SDK's values for the answers about queues. Pure. */
+/** Converts the queue service's responses to the SDK's public types. Pure. */
 final class QueueReplies {
     private QueueReplies() {}
 
@@ -74,7 +74,7 @@ final class QueueReplies {
                 record.getReason());
     }
 
-    /** Null if no partition has failed. */
+    /** Returns the first partition's failure, or null if none has failed. */
     static Failure firstFailure(Collection<QueuePartitionReport> reports) {
         return reports.stream()
                 .filter(QueuePartitionReport::hasFailure)
@@ -83,7 +83,7 @@ final class QueueReplies {
                 .orElse(null);
     }
 
-    /** Throws if a partition has failed. */
+    /** Returns the total number of changed records. Throws if a partition has failed. */
     static long changedCount(Collection<QueuePartitionReport> reports) {
         Failure failure = firstFailure(reports);
         if (failure != null) {

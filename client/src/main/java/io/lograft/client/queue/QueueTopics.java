@@ -5,7 +5,7 @@ import io.lograft.client.TopicDescription;
 import io.lograft.client.TopicListing;
 import java.util.List;
 
-/** What {@link Queues} does with topics. {@code Admin} provides it, and applications have no need to. */
+/** The topic operations that {@link Queues} needs. {@code Admin} implements it; applications do not need to. */
 public interface QueueTopics {
     TopicListing createTopic(NewTopic topic);
 

@@ -36,7 +36,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * An operator's calls about queues.
+ * Admin API that creates, describes, resets, redrives and deletes queues.
  *
  * <pre>{@code
  * Queues queues = cluster.queues();
@@ -44,9 +44,9 @@ import java.util.function.Function;
  * queues.explain("billing").partitions().forEach(System.out::println);
  * }</pre>
  *
- * <p>May be used by many threads at once; has no state and is not closed. All methods block, and throw {@link
- * LograftException}: with UNKNOWN_GROUP if there is no such queue, and with INCONSISTENT_GROUP_PROTOCOL if the name is a
- * consumer group's.
+ * <p>Thread-safe and stateless; it need not be closed. All methods block, and throw {@link LograftException}: with
+ * UNKNOWN_GROUP if the queue does not exist, and with INCONSISTENT_GROUP_PROTOCOL if the name belongs to a consumer
+ * group.
  */
 public final class Queues {
     private static final String TAKES_DEAD_LETTERS = "errors.deadletterqueue.group.enable";
@@ -78,7 +78,7 @@ public final class Queues {
     /** A dead letter, by its partition and offset in the queue's dead-letter topic. */
     public record LetterId(int partition, long offset) {}
 
-    /** For {@code Admin}, which hands it out. {@code consumers} makes a consumer for a group. */
+    /** For internal use. Call {@code Admin.queues()} instead. {@code consumers} creates a consumer for a group. */
     public Queues(
             Session session,
             QueueTopics topicAdmin,
@@ -141,7 +141,7 @@ public final class Queues {
         topics.forEach(topicAdmin::describeTopic);
     }
 
-    /** For a coordinator of 0.3.0, which leaves this to its clients. */
+    /** Creates and checks the dead-letter topic, which a coordinator of 0.3.0 leaves to its clients. */
     private void prepareDeadLetterTopic(String name, List<String> sources) {
         if (name.isEmpty()) {
             return;
@@ -167,7 +167,7 @@ public final class Queues {
         }
     }
 
-    /** Makes the queue start on more topics, by its {@code share.auto.offset.reset}. */
+    /** Adds topics to the queue. They start according to its {@code share.auto.offset.reset}. */
     public void addTopics(String queue, Collection<String> topics) {
         checkExist(topics);
         start(queue, find(queue), topics);
@@ -223,7 +223,7 @@ public final class Queues {
                         .build());
     }
 
-    /** All queues, in order of their names. */
+    /** Returns all queues, ordered by name. */
     public List<GroupListing> list() {
         return groups.list().stream()
                 .filter(group -> group.kind().equals("share"))
@@ -234,12 +234,12 @@ public final class Queues {
         return describe(queue, CommandQueueRequest.Kind.KIND_DESCRIBE, null);
     }
 
-    /** The description, with the records that hold others up. */
+    /** Describes the queue, including the records that block others. */
     public QueueDescription explain(String queue) {
         return describe(queue, CommandQueueRequest.Kind.KIND_EXPLAIN, null);
     }
 
-    /** The description, with the record that holds up this key. */
+    /** Describes the queue, including the record that blocks this key. */
     public QueueDescription explain(String queue, byte[] key) {
         return describe(queue, CommandQueueRequest.Kind.KIND_EXPLAIN, Objects.requireNonNull(key, "key"));
     }
@@ -251,12 +251,15 @@ public final class Queues {
                 queue, found, command(command, found.getTopicsList(), Math.min(timeoutMs, DESCRIBE_MS_MAX)));
     }
 
-    /** Ends the pauses of all records that wait for a retry, and returns their number. Delays stay. */
+    /**
+     * Ends the backoff of all records that wait for a retry, and returns their number. Delivery delays are not
+     * affected.
+     */
     public long retry(String queue) {
         return endPauses(queue, null);
     }
 
-    /** The same for one key. */
+    /** Ends the backoff of this key's records that wait for a retry, and returns their number. */
     public long retry(String queue, byte[] key) {
         return endPauses(queue, Objects.requireNonNull(key, "key"));
     }
@@ -296,8 +299,8 @@ public final class Queues {
     }
 
     /**
-     * The same for up to 256 chosen dead letters. The others stay for a later redrive, which passes over these. Letters that
-     * were redriven before are ignored, and are in none of the counts.
+     * Redrives up to 256 chosen dead letters. The others remain for a later redrive, which skips these. Dead letters
+     * that were already redriven are ignored and not counted.
      *
      * <p>Throws with INVALID_REQUEST, and offers nothing, if one is not a dead letter of this queue, or before metadata
      * version 6.
@@ -308,11 +311,14 @@ public final class Queues {
                     ErrorCode.INVALID_REQUEST,
                     "choosing dead letters needs metadata version 6: run lograft metadata upgrade");
         }
-        // A request without letters would redrive all.
+        // A request without dead letters would redrive all.
         return letters.isEmpty() ? new Redriven(0, 0) : calls.redrive(queue, new LinkedHashSet<>(letters));
     }
 
-    /** Before metadata version 6 the client reads the letters, and keeps its position in the group {@code QUEUE.redrive}. */
+    /**
+     * Redrives from the client, as needed before metadata version 6. It reads the dead letters, and keeps its position
+     * in the group {@code QUEUE.redrive}.
+     */
     private Redriven steerRedrive(String queue, DescribeQueueResponse found) {
         String topic = found.getSettingsOrDefault(QueueKeys.DEAD_LETTER_TOPIC, "");
         if (topic.isEmpty()) {
@@ -371,8 +377,8 @@ public final class Queues {
     }
 
     /**
-     * Makes partitions continue at these offsets, and drops their attempts, pauses and counts. Throws with
-     * GROUP_NOT_EMPTY while the queue has workers.
+     * Resets partitions to these offsets, and drops their attempts, backoffs and counts. Throws with GROUP_NOT_EMPTY
+     * while the queue has workers.
      */
     public void reset(String queue, Map<TopicPartition, Long> offsets) {
         ClusterView view = calls.view();

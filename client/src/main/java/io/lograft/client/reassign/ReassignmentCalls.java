@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Asks brokers for reassignments, at most {@link #TARGETS_MAX} in a request, one request after the other. May be used
- * by many threads at once; has no state.
+ * Sends the reassignment requests of {@code Admin}, one at a time and with at most {@link #TARGETS_MAX} partitions
+ * each. Thread-safe and stateless.
  */
 public final class ReassignmentCalls {
     /** The most partitions that one request may name, by the wire contract. */
@@ -30,13 +30,13 @@ public final class ReassignmentCalls {
     private final Session session;
     private final long timeoutMs;
 
-    /** For {@code Admin}. */
+    /** For internal use by {@code Admin}. */
     public ReassignmentCalls(Session session, long timeoutMs) {
         this.session = session;
         this.timeoutMs = timeoutMs;
     }
 
-    /** Gives partitions these replicas, in assignment order; at least one for each. */
+    /** Starts reassigning partitions to these replicas, in assignment order. Each needs at least one. */
     public CompletableFuture<List<ReassignmentOutcome>> begin(
             Map<TopicPartition, List<Integer>> targets, ReassignmentOptions options) {
         targets.forEach((partition, replicas) -> {
@@ -47,7 +47,7 @@ public final class ReassignmentCalls {
         return ask(targets, options);
     }
 
-    /** Ends the running reassignments of these partitions. */
+    /** Cancels the running reassignments of these partitions. */
     public CompletableFuture<List<ReassignmentOutcome>> cancel(Collection<TopicPartition> partitions) {
         Map<TopicPartition, List<Integer>> targets = new LinkedHashMap<>();
         partitions.forEach(partition -> targets.put(partition, List.of()));
@@ -55,10 +55,10 @@ public final class ReassignmentCalls {
     }
 
     /**
-     * Asks for all of these targets; the future fails where the first request does as a whole. Where a later one does,
-     * its partitions and those behind it are answered with that failure, as the others have begun.
+     * Sends all targets. The future fails if the first request fails as a whole. If a later one does, the remaining
+     * partitions get that failure as their outcome, because the others have started.
      *
-     * @param targets none means to cancel the running reassignment
+     * @param targets an empty replica list cancels the running reassignment
      */
     private CompletableFuture<List<ReassignmentOutcome>> ask(
             Map<TopicPartition, List<Integer>> targets, ReassignmentOptions options) {

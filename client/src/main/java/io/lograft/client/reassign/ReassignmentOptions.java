@@ -1,7 +1,7 @@
 package io.lograft.client.reassign;
 
 /**
- * How replicas are moved.
+ * The options of a partition reassignment.
  *
  * <pre>{@code
  * ReassignmentOptions gently = ReassignmentOptions.unlimited().withThrottle(20 << 20);
@@ -9,8 +9,7 @@ package io.lograft.client.reassign;
  *
  * <p>Immutable.
  *
- * @param throttleBytesPerSecond the most that each leader sends in all to replicas that join by these reassignments; 0:
- *     no limit
+ * @param throttleBytesPerSecond the total rate at which each leader sends to the new replicas; 0 for no limit
  * @param isValidateOnly check only, and change nothing
  */
 public record ReassignmentOptions(long throttleBytesPerSecond, boolean isValidateOnly) {
@@ -22,17 +21,17 @@ public record ReassignmentOptions(long throttleBytesPerSecond, boolean isValidat
         }
     }
 
-    /** As fast as brokers can. */
+    /** Returns options without a throttle. */
     public static ReassignmentOptions unlimited() {
         return new ReassignmentOptions(0, false);
     }
 
-    /** The same with a limit. */
+    /** Returns a copy with this throttle. */
     public ReassignmentOptions withThrottle(long bytesPerSecond) {
         return new ReassignmentOptions(bytesPerSecond, isValidateOnly);
     }
 
-    /** The same, but nothing changes. */
+    /** Returns a copy that only validates the reassignment, and changes nothing. */
     public ReassignmentOptions validateOnly() {
         return new ReassignmentOptions(throttleBytesPerSecond, true);
     }

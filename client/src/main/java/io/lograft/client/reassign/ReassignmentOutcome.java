@@ -5,7 +5,7 @@ import io.lograft.model.TopicPartition;
 import java.util.Optional;
 
 /**
- * The outcome of a request to move one partition's replicas, or to stop that.
+ * The result of starting or cancelling the reassignment of one partition.
  *
  * <pre>{@code
  * for (ReassignmentOutcome outcome : admin.reassignPartitions(targets, ReassignmentOptions.unlimited())) {
@@ -19,7 +19,7 @@ import java.util.Optional;
  */
 public record ReassignmentOutcome(TopicPartition topicPartition, Optional<LograftException> refusal) {
 
-    /** True where it was done as asked. */
+    /** Returns true if the request was accepted. */
     public boolean isAccepted() {
         return refusal.isEmpty();
     }

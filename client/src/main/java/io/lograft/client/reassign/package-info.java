@@ -1,8 +1,8 @@
 /**
- * How an {@link io.lograft.client.Admin} gives partitions other replicas: the options ({@link
- * io.lograft.client.reassign.ReassignmentOptions}) and the outcome ({@link
- * io.lograft.client.reassign.ReassignmentOutcome}). {@link io.lograft.client.reassign.ReassignmentCalls} asks, in
- * requests of bounded size; it is for the Admin alone.
+ * Partition reassignment for {@link io.lograft.client.Admin}: its options
+ * ({@link io.lograft.client.reassign.ReassignmentOptions}) and results
+ * ({@link io.lograft.client.reassign.ReassignmentOutcome}). {@link io.lograft.client.reassign.ReassignmentCalls} sends
+ * the requests, and is for internal use.
  *
  * <p>Threading: immutable records; the calls may be made by any thread.
  */

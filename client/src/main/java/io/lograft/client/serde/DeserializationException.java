@@ -4,8 +4,8 @@ import io.lograft.client.ConsumerRecord;
 import io.lograft.model.TopicPartition;
 
 /**
- * A record cannot be decoded. The position stays at it, so that polling again brings it again; {@link #record} has its
- * bytes, and {@link TypedConsumer#skip} goes on behind it.
+ * Thrown when a record cannot be deserialized. The position stays at the record, so it is polled again. {@link #record}
+ * has its bytes, and {@link TypedConsumer#skip} skips it.
  *
  * <pre>{@code
  * try {
@@ -37,7 +37,7 @@ public final class DeserializationException extends RuntimeException {
         return record.offset();
     }
 
-    /** The record as it is. */
+    /** Returns the raw record. */
     public ConsumerRecord record() {
         return record;
     }

@@ -3,7 +3,7 @@ package io.lograft.client.serde;
 import java.util.Objects;
 
 /**
- * Both ways between objects and bytes.
+ * A serializer and a deserializer for the same type.
  *
  * <pre>{@code
  * Serde<UUID> uuids = new Serde<>(
@@ -11,7 +11,7 @@ import java.util.Objects;
  *         (topic, bytes) -> UUID.fromString(new String(bytes, UTF_8)));
  * }</pre>
  *
- * <p>Immutable; may be shared by threads as far as its two parts may.
+ * <p>Immutable, and thread-safe if both parts are.
  */
 public record Serde<T>(Serializer<T> serializer, Deserializer<T> deserializer)
         implements Serializer<T>, Deserializer<T> {

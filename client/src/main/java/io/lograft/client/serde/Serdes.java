@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The serdes that come with the SDK. Text and numbers have the bytes that Kafka's serializers of these types make.
+ * The built-in serdes. Strings and numbers are encoded as by Kafka's serializers.
  *
  * <pre>{@code
  * TypedProducer<String, Order> producer = cluster.producer(Serdes.string(), Serdes.protobuf(Order.parser()));
@@ -18,14 +18,17 @@ import java.nio.charset.StandardCharsets;
 public final class Serdes {
     private Serdes() {}
 
-    /** UTF-8 text. Bytes that are none are read with replacement characters, as Kafka does: nothing is undecodable. */
+    /**
+     * Returns a serde for UTF-8 strings. As in Kafka, invalid bytes become replacement characters, so decoding never
+     * fails.
+     */
     public static Serde<String> string() {
         return new Serde<>(
                 (topic, text) -> text.getBytes(StandardCharsets.UTF_8),
                 (topic, bytes) -> new String(bytes, StandardCharsets.UTF_8));
     }
 
-    /** Numbers of 8 bytes, the most significant first. */
+    /** Returns a serde for longs as 8 big-endian bytes. */
     public static Serde<Long> longs() {
         return new Serde<>(
                 (topic, number) ->
@@ -38,14 +41,14 @@ public final class Serdes {
                 });
     }
 
-    /** Bytes as they are. */
+    /** Returns a serde that leaves bytes unchanged. */
     public static Serde<byte[]> bytes() {
         return new Serde<>((topic, bytes) -> bytes, (topic, bytes) -> bytes);
     }
 
     /**
-     * Messages of one protobuf type, by the parser that its generated class has. With lograft-sdk the application
-     * brings protobuf.
+     * Returns a serde for one Protobuf message type, given the parser of its generated class. With lograft-sdk, add
+     * Protobuf to your dependencies.
      */
     public static <M extends MessageLite> Serde<M> protobuf(Parser<M> parser) {
         return new Serde<>((topic, message) -> message.toByteArray(), (topic, bytes) -> {

@@ -1,7 +1,7 @@
 package io.lograft.client.serde;
 
 /**
- * A serializer failed, so that a record was not sent. Comes out of {@link TypedProducer#send(TypedRecord)}.
+ * Thrown by {@link TypedProducer#send(TypedRecord)} when a serializer fails. The record is not sent.
  *
  * <pre>{@code
  * try {

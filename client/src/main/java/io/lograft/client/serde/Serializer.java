@@ -1,16 +1,18 @@
 package io.lograft.client.serde;
 
 /**
- * Makes bytes of a key or a value.
+ * Converts a key or a value to bytes.
  *
  * <pre>{@code
  * Serializer<Order> orders = (topic, order) -> order.toJson().getBytes(UTF_8);
  * }</pre>
  *
- * <p>May be called by several threads at once. Is never given null: a null key or value is written as such.
+ * <p>Several threads may call it concurrently. It never receives null: a null key or value stays null.
  */
 @FunctionalInterface
 public interface Serializer<T> {
-    /** The bytes; null for a record without this part. An exception becomes a {@link SerializationException}. */
+    /**
+     * Returns the bytes, or null for a null key or value. An exception is wrapped in a {@link SerializationException}.
+     */
     byte[] serialize(String topic, T value);
 }

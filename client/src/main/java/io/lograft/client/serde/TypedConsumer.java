@@ -11,7 +11,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * A {@link Consumer} of objects. Everything else, such as assigning and committing, is done with {@link #consumer}.
+ * Wraps a {@link Consumer}, and deserializes its keys and values. Use {@link #consumer} for other operations, such as
+ * assigning partitions.
  *
  * <pre>{@code
  * TypedConsumer<String, Long> consumer =
@@ -25,32 +26,33 @@ import java.util.Set;
  * }
  * }</pre>
  *
- * <p>For one thread at a time, as the consumer is; poll by one view only. A record that cannot be decoded is never
- * passed over by itself: its partition stands still at it, commits included, until the application skips it or seeks.
+ * <p>Not thread-safe; poll the consumer through one wrapper only. A record that cannot be deserialized is never skipped
+ * automatically. Its partition and its commits stop there until you skip it or seek.
  */
 public final class TypedConsumer<K, V> implements AutoCloseable {
     private final Consumer consumer;
     private final Deserializer<? extends K> keys;
     private final Deserializer<? extends V> values;
-    /** Found while there were records to hand out before it; told by the next poll. Null for none. */
+    /** A failure that the next poll throws, because other records had to be returned first. Null for none. */
     private DeserializationException failure;
 
-    /** A view of a consumer. */
+    /** Wraps a consumer with these deserializers. */
     public TypedConsumer(Consumer consumer, Deserializer<? extends K> keys, Deserializer<? extends V> values) {
         this.consumer = Objects.requireNonNull(consumer, "consumer");
         this.keys = Objects.requireNonNull(keys, "keys");
         this.values = Objects.requireNonNull(values, "values");
     }
 
-    /** Joins the group for these topics, as {@link Consumer#subscribe(String...)} has it. */
+    /** Subscribes to these topics, like {@link Consumer#subscribe(String...)}. */
     public TypedConsumer<K, V> subscribe(String... topics) {
         consumer.subscribe(topics);
         return this;
     }
 
     /**
-     * The next records, as {@link Consumer#poll} has them. Records before one that cannot be decoded are returned
-     * first; the next poll throws {@link DeserializationException}. Other partitions can still be polled after that.
+     * Polls like {@link Consumer#poll}, and deserializes the records. If one cannot be deserialized, those before it
+     * are returned first, and the next poll throws {@link DeserializationException}. Other partitions can still be
+     * polled after that.
      */
     public List<TypedConsumerRecord<K, V>> poll(Duration timeout) {
         throwFailure();
@@ -74,7 +76,7 @@ public final class TypedConsumer<K, V> implements AutoCloseable {
         return decoded;
     }
 
-    /** Tells a failure that was found before, if its record is still the next one of its partition. */
+    /** Throws the deferred failure, if its record is still the next one of its partition. */
     private void throwFailure() {
         DeserializationException found = failure;
         failure = null;
@@ -100,28 +102,24 @@ public final class TypedConsumer<K, V> implements AutoCloseable {
         }
     }
 
-    /**
-     * Goes on behind a record that could not be decoded. Does nothing where its partition is not read here any more.
-     */
+    /** Skips a record that could not be deserialized. Does nothing if its partition is no longer assigned. */
     public void skip(DeserializationException undecodable) {
         if (consumer.assignment().contains(undecodable.topicPartition())) {
             consumer.seek(undecodable.topicPartition(), undecodable.offset() + 1);
         }
     }
 
-    /** The consumer that this is a view of. */
+    /** Returns the wrapped consumer. */
     public Consumer consumer() {
         return consumer;
     }
 
-    /** Commits how far {@link #poll} got, and waits. */
+    /** Commits the positions that {@link #poll} has reached, and waits. */
     public void commit() {
         consumer.commit();
     }
 
-    /**
-     * Closes the consumer that this is a view of, which commits and leaves the group as {@link Consumer#close} says.
-     */
+    /** Closes the wrapped consumer, which commits and leaves the group. See {@link Consumer#close}. */
     @Override
     public void close() {
         consumer.close();

@@ -6,7 +6,7 @@ import io.lograft.record.RecordHeader;
 import java.util.List;
 
 /**
- * A record that was read and decoded.
+ * A consumed record with its deserialized key and value.
  *
  * <pre>{@code
  * for (TypedConsumerRecord<String, Long> record : consumer.poll(Duration.ofSeconds(1))) {
@@ -18,7 +18,7 @@ import java.util.List;
  *
  * @param key null for a record without a key
  * @param value null for a tombstone
- * @param record the record as it is
+ * @param record the raw record
  */
 public record TypedConsumerRecord<K, V>(K key, V value, ConsumerRecord record) {
 
@@ -38,7 +38,9 @@ public record TypedConsumerRecord<K, V>(K key, V value, ConsumerRecord record) {
         return record.offset();
     }
 
-    /** Milliseconds since the epoch: when the record was created or appended, as the topic has it; -1 for none. */
+    /**
+     * Returns the create time or log append time, depending on the topic, in milliseconds since the epoch; -1 for none.
+     */
     public long timestampMs() {
         return record.timestampMs();
     }

@@ -9,22 +9,22 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A {@link Producer} of objects.
+ * Wraps a {@link Producer}, and serializes keys and values for it.
  *
  * <pre>{@code
  * TypedProducer<String, Long> producer = cluster.producer(Serdes.string(), Serdes.longs());
  * producer.send("orders", "customer-7", 12L);
  * }</pre>
  *
- * <p>May be used by many threads at once. Serializers run on the thread that sends. {@link #close} closes the producer
- * that it is a view of, which sends the waiting records; closing the cluster does so, too.
+ * <p>Thread-safe. Serializers run on the sending thread. {@link #close} closes the wrapped producer, which sends the
+ * pending records. Closing the connection does so too.
  */
 public final class TypedProducer<K, V> implements AutoCloseable {
     private final Producer producer;
     private final Serializer<? super K> keys;
     private final Serializer<? super V> values;
 
-    /** A view of a producer. */
+    /** Wraps a producer with these serializers. */
     public TypedProducer(Producer producer, Serializer<? super K> keys, Serializer<? super V> values) {
         this.producer = Objects.requireNonNull(producer, "producer");
         this.keys = Objects.requireNonNull(keys, "keys");
@@ -37,14 +37,17 @@ public final class TypedProducer<K, V> implements AutoCloseable {
     }
 
     /**
-     * Sends a record; the future has its outcome, as {@link Producer#send(ProducerRecord)} describes. Throws {@link
-     * SerializationException}, and sends nothing, where a serializer fails.
+     * Serializes a record, and sends it like {@link Producer#send(ProducerRecord)}. If a serializer fails, throws
+     * {@link SerializationException} and sends nothing.
      */
     public CompletableFuture<RecordMetadata> send(TypedRecord<K, V> record) {
         return producer.send(plain(record));
     }
 
-    /** The same; the callback gets its outcome. */
+    /**
+     * Serializes and sends a record, and passes its outcome to the callback. Throws {@link SerializationException} if a
+     * serializer fails.
+     */
     public void send(TypedRecord<K, V> record, SendCallback callback) {
         producer.send(plain(record), callback);
     }
@@ -74,7 +77,7 @@ public final class TypedProducer<K, V> implements AutoCloseable {
         }
     }
 
-    /** The producer that this is a view of. */
+    /** Returns the wrapped producer. */
     public Producer producer() {
         return producer;
     }

@@ -21,7 +21,7 @@ import java.util.Objects;
 public record TypedRecord<K, V>(
         String topic, int partition, K key, V value, List<RecordHeader> headers, long timestampMs) {
 
-    /** Throws IllegalArgumentException for a negative partition or time that is not the one which stands for none. */
+    /** Throws IllegalArgumentException for a partition or timestamp below -1, which means unset. */
     public TypedRecord {
         Objects.requireNonNull(topic, "topic");
         headers = List.copyOf(headers);
@@ -31,27 +31,27 @@ public record TypedRecord<K, V>(
         }
     }
 
-    /** A record without a key. */
+    /** Creates a record without a key. */
     public static <K, V> TypedRecord<K, V> of(String topic, V value) {
         return of(topic, null, value);
     }
 
-    /** A record with a key. */
+    /** Creates a record with a key. */
     public static <K, V> TypedRecord<K, V> of(String topic, K key, V value) {
         return new TypedRecord<>(topic, ProducerRecord.ANY_PARTITION, key, value, List.of(), ProducerRecord.NOW);
     }
 
-    /** The same for this partition. */
+    /** Returns a copy for this partition. */
     public TypedRecord<K, V> withPartition(int number) {
         return new TypedRecord<>(topic, number, key, value, headers, timestampMs);
     }
 
-    /** The same with this time, in milliseconds since the epoch. */
+    /** Returns a copy with this timestamp, in milliseconds since the epoch. */
     public TypedRecord<K, V> withTimestamp(long timeMs) {
         return new TypedRecord<>(topic, partition, key, value, headers, timeMs);
     }
 
-    /** The same with one more header; its value may be null. */
+    /** Returns a copy with this header added. Its value may be null. */
     public TypedRecord<K, V> withHeader(String name, byte[] headerValue) {
         List<RecordHeader> more = new ArrayList<>(headers);
         more.add(new RecordHeader(name, headerValue));

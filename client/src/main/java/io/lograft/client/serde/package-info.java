@@ -1,5 +1,5 @@
 /**
- * Records whose keys and values are objects instead of bytes. Optional.
+ * Optional serializers and deserializers, for keys and values that are objects instead of bytes.
  *
  * <p>{@link io.lograft.client.serde.Serdes} has serializers for text, numbers, bytes and protobuf messages; others are
  * a lambda. {@link io.lograft.client.serde.TypedProducer} and {@link io.lograft.client.serde.TypedConsumer} are views

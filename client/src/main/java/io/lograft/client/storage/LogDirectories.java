@@ -9,7 +9,7 @@ import java.util.List;
  * admin.describeLogDirectories(1).directories().forEach(d -> System.out.println(d.path() + " " + d.state()));
  * }</pre>
  *
- * @param moves replicas on their way from one to another, and the last ones that were
+ * @param moves the running and recent moves of replicas between the directories
  */
 public record LogDirectories(int brokerId, List<Directory> directories, List<Move> moves) {
 
@@ -20,12 +20,12 @@ public record LogDirectories(int brokerId, List<Directory> directories, List<Mov
     }
 
     /**
-     * A directory.
+     * One log directory.
      *
      * @param id empty where it could not be read
      * @param state online, full or offline
      * @param sizeBytes of all replicas in it
-     * @param usableBytes that its disk still takes, -1 where not known
+     * @param usableBytes the free space on its disk, or -1 if unknown
      * @param totalBytes of its disk, -1 where not known
      */
     public record Directory(
@@ -38,7 +38,7 @@ public record LogDirectories(int brokerId, List<Directory> directories, List<Mov
             long totalBytes) {}
 
     /**
-     * A replica on its way.
+     * A move of a replica between two log directories.
      *
      * @param state waiting, copying, done or failed
      * @param failure why it failed, else empty

@@ -8,19 +8,19 @@ import io.lograft.proto.v1.MoveReplicaRequest;
 import io.lograft.proto.v1.ReplicaMove;
 import java.util.Locale;
 
-/** Questions about log directories and answers, between the words of the client and those of brokers. */
+/** Builds the admin client's requests about log directories, and converts the responses to the SDK's types. */
 public final class LogDirectoryReplies {
     private static final String STATE_PREFIX = "LOG_DIRECTORY_STATE_";
     private static final String MOVE_PREFIX = "REPLICA_MOVE_STATE_";
 
     private LogDirectoryReplies() {}
 
-    /** The question for a broker's directories. */
+    /** Builds the request that describes a broker's log directories. */
     public static DescribeLogDirectoriesRequest question(int brokerId) {
         return DescribeLogDirectoriesRequest.newBuilder().setBrokerId(brokerId).build();
     }
 
-    /** The wish for a move. */
+    /** Builds the request that moves a replica to another log directory. */
     public static MoveReplicaRequest move(TopicPartition partition, int brokerId, String directory) {
         return MoveReplicaRequest.newBuilder()
                 .setTopic(partition.topic())
@@ -30,7 +30,7 @@ public final class LogDirectoryReplies {
                 .build();
     }
 
-    /** Decodes a broker's answer. */
+    /** Converts a broker's response. */
     public static LogDirectories directories(int brokerId, DescribeLogDirectoriesResponse response) {
         return new LogDirectories(
                 brokerId,

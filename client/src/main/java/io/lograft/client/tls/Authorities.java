@@ -14,7 +14,10 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** The authorities of one file or trust store. The JDK decides whom they vouch for; this class words its refusals. Immutable. */
+/**
+ * The trusted certificate authorities of one PEM file or trust store. The JDK validates certificate chains, and this
+ * class turns its errors into clear messages. Immutable.
+ */
 public final class Authorities {
     /** The key exchange as the JDK names it for TLS 1.3. */
     private static final String ANY_EXCHANGE = "UNKNOWN";
@@ -26,7 +29,7 @@ public final class Authorities {
         this(Pem.certificates(file), file.toString());
     }
 
-    /** The name is for messages. */
+    /** Trusts these certificates. {@code name} is used in error messages. */
     Authorities(List<X509Certificate> certificates, String name) throws IOException {
         trusted = List.copyOf(certificates);
         try {
@@ -47,7 +50,7 @@ public final class Authorities {
         return trusted;
     }
 
-    /** The authority that a chain names as its issuer, which proves nothing. */
+    /** Returns the authority that a chain names as its issuer, without verifying any signature. */
     public Optional<X509Certificate> namedBy(List<X509Certificate> chain) {
         return trusted.stream()
                 .filter(authority -> chain.stream()
@@ -74,7 +77,7 @@ public final class Authorities {
         }
     }
 
-    /** Throws unless the chain is a valid one of a client. */
+    /** Throws unless this is a valid client certificate chain. */
     public void checkClient(List<X509Certificate> chain) throws CertificateException {
         try {
             judge.checkClientTrusted(chain.toArray(X509Certificate[]::new), ANY_EXCHANGE);
@@ -83,7 +86,7 @@ public final class Authorities {
         }
     }
 
-    /** Throws unless the chain is a valid one of a server, of whichever host. */
+    /** Throws unless this is a valid server certificate chain. The host name is not checked. */
     public void checkServer(List<X509Certificate> chain) throws CertificateException {
         try {
             judge.checkServerTrusted(chain.toArray(X509Certificate[]::new), ANY_EXCHANGE);
@@ -92,7 +95,7 @@ public final class Authorities {
         }
     }
 
-    /** The same, and for the host that the engine has dialled. */
+    /** Throws unless this is a valid server certificate chain for the engine's peer host. */
     void checkServer(X509Certificate[] chain, String exchange, SSLEngine engine) throws CertificateException {
         try {
             judge.checkServerTrusted(chain, exchange, engine);

@@ -15,15 +15,18 @@ import java.util.stream.Stream;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 
-/** Reads a certificate's claim about its owner. Whether to believe it is for {@link Authorities} to say. */
+/**
+ * Reads names, broker ids and validity dates from X.509 certificates. It does not verify trust; {@link Authorities}
+ * does.
+ */
 public final class Certificates {
-    /** With the id behind it, the alternative name that makes a certificate a broker's. */
+    /** The prefix of the subject alternative name that marks a broker's certificate. The broker id follows. */
     public static final String BROKER_URI = "lograft://broker/";
 
-    /** With eight hexadecimal digits behind it, the common name of an authority that {@code lograft security} creates. */
+    /** The prefix of the common name of a CA that {@code lograft security} creates. Eight hexadecimal digits follow. */
     public static final String AUTHORITY_NAME = "Lograft authority ";
 
-    /** How long before its end a certificate is warned of. */
+    /** How long before a certificate's expiry the warnings start. */
     public static final Duration SOON = Duration.ofDays(30);
 
     private static final int DNS_NAME = 2;
@@ -32,7 +35,7 @@ public final class Certificates {
 
     private Certificates() {}
 
-    /** Empty for the certificate of a user. */
+    /** Returns the broker id in a certificate, or empty for a user's certificate. */
     public static OptionalInt brokerId(X509Certificate certificate) {
         return names(certificate, URI_NAME)
                 .filter(uri -> uri.matches(BROKER_URI + "[0-9]{1,10}"))
@@ -47,14 +50,14 @@ public final class Certificates {
         return authority.getSubjectX500Principal().getName().matches("CN=" + AUTHORITY_NAME + "[0-9a-f]{8}");
     }
 
-    /** True if it is valid for this host name, also by a wildcard. */
+    /** Returns true if the certificate is valid for this host name, including by a wildcard. */
     public static boolean isFor(X509Certificate certificate, String host) {
         String wildcard = host.indexOf('.') > 0 ? "*" + host.substring(host.indexOf('.')) : host;
         return names(certificate, DNS_NAME)
                 .anyMatch(name -> name.equalsIgnoreCase(host) || name.equalsIgnoreCase(wildcard));
     }
 
-    /** The names and addresses that it is valid for. */
+    /** Returns the DNS names and IP addresses that the certificate is valid for. */
     public static List<String> hosts(X509Certificate certificate) {
         return Stream.concat(names(certificate, DNS_NAME), names(certificate, IP_ADDRESS))
                 .toList();
@@ -75,7 +78,7 @@ public final class Certificates {
         }
     }
 
-    /** When the first of these expires. */
+    /** Returns the earliest expiry in the chain. */
     public static Instant expiry(List<X509Certificate> chain) {
         return chain.stream()
                 .map(each -> each.getNotAfter().toInstant())
@@ -83,7 +86,7 @@ public final class Certificates {
                 .orElseThrow();
     }
 
-    /** Throws, with the date, where one of these is not valid at that time. */
+    /** Throws if a certificate of the chain is expired or not yet valid. The message has the date. */
     public static void checkDates(List<X509Certificate> chain, Instant now) throws CertificateException {
         for (X509Certificate certificate : chain) {
             Instant from = certificate.getNotBefore().toInstant();
@@ -98,7 +101,7 @@ public final class Certificates {
         }
     }
 
-    /** The complaint about a certificate that is behind a failure, if any. */
+    /** Returns the message of the CertificateException that caused a failure, if any. */
     public static Optional<String> complaint(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateException) {
@@ -121,12 +124,15 @@ public final class Certificates {
                             .filter(name -> name.get(0).equals(type))
                             .map(name -> name.get(1).toString());
         } catch (CertificateParsingException unreadable) {
-            // Names that cannot be read give no rights.
+            // Unreadable names grant no permissions.
             return Stream.empty();
         }
     }
 
-    /** True in the last 30 days. Certificates with a short life are renewed often, so only their last third counts. */
+    /**
+     * Returns true in a certificate's last 30 days. Short-lived certificates are renewed often, so only their last
+     * third counts.
+     */
     public static boolean expiresSoon(X509Certificate certificate, Instant now) {
         Instant expiry = certificate.getNotAfter().toInstant();
         Duration life = Duration.between(certificate.getNotBefore().toInstant(), expiry);

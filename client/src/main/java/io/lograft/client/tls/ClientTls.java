@@ -7,15 +7,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a client shows and demands in a handshake.
+ * A client's TLS configuration: its certificate, its trusted authorities, and whether it verifies host names.
  *
- * @param content asked at each handshake
+ * @param content called at each handshake
  * @param checksHost false to accept a trusted certificate that does not name the host that was dialled
  */
 public record ClientTls(Supplier<TlsFiles.Content> content, boolean checksHost) {
     private static final Logger LOG = LoggerFactory.getLogger(ClientTls.class);
 
-    /** Follows the files as they are renewed. */
+    /** Returns a configuration that reloads the files when they change. */
     public static ClientTls of(TlsFiles files) {
         return new ClientTls(() -> newest(files), true);
     }
@@ -29,14 +29,14 @@ public record ClientTls(Supplier<TlsFiles.Content> content, boolean checksHost) 
         return files.content();
     }
 
-    /** The same authorities, with this certificate of its own. */
+    /** Returns a copy that presents this client certificate. */
     public ClientTls showing(TlsFiles.Own own) {
         return new ClientTls(
                 () -> new TlsFiles.Content(content.get().authorities(), Optional.empty(), Optional.of(own)),
                 checksHost);
     }
 
-    /** Judges the certificates of brokers. */
+    /** Returns the trust manager that verifies brokers' certificates. */
     public LiveTrust trust() {
         return checksHost ? new LiveTrust(content) : LiveTrust.ofAnyHost(content);
     }

@@ -11,8 +11,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 
 /**
- * Gives each handshake the newest certificate. A handshake asks for key and chain one after the other, so each pair has
- * an alias of its own and outlasts its renewal. Safe for use by several threads.
+ * A TLS key manager that gives each handshake the newest certificate. A handshake fetches the key and the chain
+ * separately, so each pair has its own alias and stays available after a renewal. Thread-safe.
  */
 public final class LiveKeys extends X509ExtendedKeyManager {
     private final Supplier<TlsFiles.Content> files;
@@ -24,7 +24,7 @@ public final class LiveKeys extends X509ExtendedKeyManager {
         this.files = files;
     }
 
-    /** Null for a client without a certificate. */
+    /** Returns the alias of the newest pair, or null for a client without a certificate. */
     private synchronized String alias() {
         Optional<TlsFiles.Own> own = files.get().own();
         if (own.isPresent() && !own.get().equals(newest)) {

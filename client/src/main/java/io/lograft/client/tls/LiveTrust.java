@@ -9,15 +9,19 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Judges each handshake of an engine by the newest authorities. Safe for use by several threads. */
+/**
+ * A TLS trust manager that verifies each {@code SSLEngine} handshake against the newest certificate authorities, so
+ * that they can change without a restart. Thread-safe.
+ */
 public final class LiveTrust extends X509ExtendedTrustManager {
-    /** How a server treats the certificates of its clients. */
+    /** A server's check of client certificates. */
     public interface Clients {
         /** Throws to end the handshake. */
         void check(List<X509Certificate> chain) throws CertificateException;
 
         /**
-         * Told to clients. None by default, as OpenSSL would go on telling the first ones after a new authority came.
+         * Returns the issuers to announce to clients. Empty by default, because OpenSSL would keep announcing the first
+         * list after a CA is added.
          */
         default List<X509Certificate> issuers() {
             return List.of();
@@ -28,7 +32,7 @@ public final class LiveTrust extends X509ExtendedTrustManager {
     private final Clients clients;
     private final boolean checksHost;
 
-    /** Takes the clients that the same authorities vouch for. */
+    /** Creates a trust manager that verifies clients against the same authorities as servers. */
     public LiveTrust(Supplier<TlsFiles.Content> files) {
         this(files, chain -> files.get().authorities().checkClient(chain));
     }

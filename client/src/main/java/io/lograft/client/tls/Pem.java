@@ -39,7 +39,7 @@ public final class Pem {
 
     private Pem() {}
 
-    /** The text of a small file, in whichever encoding an editor has saved it. */
+    /** Reads a small text file, and detects its encoding. */
     public static String text(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             return TextEncoding.decode(in.readNBytes(FILE_BYTES_MAX));
@@ -52,7 +52,7 @@ public final class Pem {
         }
     }
 
-    /** At least one, in the order of the file. */
+    /** Reads the certificates in file order. Throws if there is none. */
     public static List<X509Certificate> certificates(Path file) throws IOException {
         List<X509Certificate> found = new ArrayList<>();
         try {
@@ -71,7 +71,7 @@ public final class Pem {
         return List.copyOf(found);
     }
 
-    /** The key of a certificate, EC or RSA, as PKCS#8 or in OpenSSL's older forms. */
+    /** Reads the EC or RSA private key of a certificate, in PKCS#8 or OpenSSL's older formats. */
     public static PrivateKey key(Path file, X509Certificate of) throws IOException {
         for (Matcher block = BLOCK.matcher(text(file)); block.find(); ) {
             if (!block.group(1).endsWith("PRIVATE KEY")) {
@@ -97,7 +97,7 @@ public final class Pem {
         throw new IOException(file + " has no key between BEGIN PRIVATE KEY and END PRIVATE KEY");
     }
 
-    /** One block. */
+    /** Encodes one PEM block. */
     public static String block(String label, byte[] content) {
         return "-----BEGIN " + label + "-----\n"
                 + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content) + "\n-----END " + label
@@ -123,7 +123,10 @@ public final class Pem {
         }
     }
 
-    /** The JDK reads PKCS#8 alone: the older form behind the algorithm, with which the public key begins too. */
+    /**
+     * Wraps a key of an older format in PKCS#8, the only one that the JDK reads. The algorithm identifier is copied
+     * from the public key.
+     */
     private static byte[] asPkcs8(byte[] older, PublicKey known) {
         byte[] info = known.getEncoded();
         int start = 2 + (info[1] < 0 ? info[1] & 0x7F : 0);

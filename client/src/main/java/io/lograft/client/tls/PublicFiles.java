@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The optional second certificate and key in a broker's directory, which clients and browsers are shown, as they were
- * when they last fitted each other. Safe for use by several threads.
+ * Loads and reloads a broker's optional {@code public.crt} and {@code public.key}, which it presents to clients and
+ * browsers. It keeps the last matching pair. Thread-safe.
  */
 public final class PublicFiles {
     public static final String CERTIFICATE = "public.crt";
@@ -24,13 +24,13 @@ public final class PublicFiles {
         reload();
     }
 
-    /** Empty without the files. */
+    /** Returns the certificate and its key, or empty if the files do not exist. */
     public Optional<TlsFiles.Own> pair() {
         return pair;
     }
 
     /**
-     * Reloads the files if they have changed, appeared or gone; true then.
+     * Reloads the files, and returns true if they were changed, created or deleted.
      *
      * @throws IOException if they cannot be used; the former pair stays
      */

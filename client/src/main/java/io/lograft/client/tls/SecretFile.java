@@ -7,7 +7,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The first line of a file that may be renewed, such as a token. Safe for use by several threads. */
+/**
+ * Supplies a password or token from the first line of a file. It rereads the file each time, so that the secret can be
+ * rotated. Thread-safe.
+ */
 public final class SecretFile implements Supplier<String> {
     public static final String USER = "user";
     public static final String PASSWORD = "password";
@@ -18,13 +21,13 @@ public final class SecretFile implements Supplier<String> {
     private final Path file;
     private volatile String last;
 
-    /** Throws where the file has no such line. */
+    /** Reads the file, and throws if its first line is missing or empty. */
     public SecretFile(Path file) throws IOException {
         this.file = file;
         this.last = read(file);
     }
 
-    /** Reads once, as a pipe can be read. */
+    /** Returns the first line. It reads the file only once, so it also works for a pipe. */
     public static String read(Path file) throws IOException {
         return text(file)
                 .lines()

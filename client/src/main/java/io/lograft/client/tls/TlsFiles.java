@@ -11,19 +11,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The certificates and the key in a directory, as they were when they last made sense. Renewal writes one file after
- * the other, so in between a key may belong to no certificate. Safe for use by several threads.
+ * Loads and reloads the TLS certificates and the key in a directory. It keeps the last valid set, because a renewal
+ * writes the files one by one, and in between the key may not match the certificate. Thread-safe.
  */
 public final class TlsFiles {
     public static final String AUTHORITIES = "ca.crt";
     /** Further authorities, whose certificates are never a broker's. */
     public static final String CLIENT_AUTHORITIES = "clients-ca.crt";
-    /** With .crt and .key; as a TLS secret of Kubernetes names its files. */
+    /** The base name of the .crt and .key files, as in a Kubernetes TLS secret. */
     public static final String OWN = "tls";
-    /** In the place of {@link #OWN} in the directory of the authority. */
+    /** The base name that replaces {@link #OWN} in the CA's directory. */
     public static final String ADMIN = "admin";
 
-    /** A key with its certificate, and those of intermediate authorities behind it. */
+    /** A private key with its certificate, followed by any intermediate certificates. */
     public record Own(List<X509Certificate> chain, PrivateKey key) {
         public X509Certificate certificate() {
             return chain.get(0);
@@ -60,8 +60,8 @@ public final class TlsFiles {
     }
 
     /**
-     * Reloads the files if any has changed; true then. Their texts are compared, as times of files miss a swapped link
-     * and a copy that keeps them.
+     * Reloads the files, and returns true if any has changed. It compares their contents, because modification times
+     * miss a swapped symlink or a copy that preserves them.
      *
      * @throws IOException where they cannot be used; the former content stays
      */
@@ -91,12 +91,12 @@ public final class TlsFiles {
         return true;
     }
 
-    /** {@link #OWN} or {@link #ADMIN}. */
+    /** Returns the base name of the directory's certificate and key: {@link #OWN} or {@link #ADMIN}. */
     public static String ownName(Path directory) {
         return Files.exists(directory.resolve(OWN + ".crt")) ? OWN : ADMIN;
     }
 
-    /** A pair of files. */
+    /** Reads a certificate chain and its private key. */
     public static Own read(Path certificate, Path key) throws IOException {
         List<X509Certificate> chain = Pem.certificates(certificate);
         return new Own(chain, Pem.key(key, chain.get(0)));

@@ -1,2 +1,2 @@
-/** Certificates and keys in PEM files, for clients and brokers alike. Not part of the SDK's interface. */
+/** Loads, reloads and checks TLS certificates and keys, for both clients and brokers. Not part of the SDK's API. */
 package io.lograft.client.tls;

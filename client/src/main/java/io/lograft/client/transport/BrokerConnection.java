@@ -9,8 +9,8 @@ import io.grpc.MethodDescriptor;
 import io.lograft.wire.CallTarget;
 
 /**
- * The channel to one address, and the broker that answers there. That broker is known only as long as the connection
- * lasts, because a load balancer or DNS may give the next connection to another one. Owned by: client loop.
+ * The SDK's gRPC channel to one address, with the id of the broker behind it. The id is valid only while the connection
+ * lasts, because a load balancer or DNS may route the next one to another broker. Owned by: client loop.
  */
 final class BrokerConnection {
     private static final int UNKNOWN = -1;
@@ -80,8 +80,8 @@ final class BrokerConnection {
     }
 
     /**
-     * Asks on a new connection whether the address leads to the target by now, once its name may resolve differently. Running
-     * calls continue.
+     * Checks on a new connection whether the address now leads to the target, once its DNS entry may have changed.
+     * Running calls continue.
      */
     void recheckIfDue(CallTarget target, long nowMs) {
         if (isRechecking || brokerId == UNKNOWN || nowMs - identifiedMs < RECHECK_AFTER_MS) {
@@ -92,14 +92,14 @@ final class BrokerConnection {
         Calls.probe(channelTo(target), failure -> loop.execute(() -> isRechecking = false));
     }
 
-    /** Skips the pause after a failure to connect, but at most once a second. */
+    /** Skips the reconnect backoff, at most once a second. */
     void retryIfDue(long nowMs) {
         if (nowMs - retriedMs >= RETRY_AFTER_MS) {
             retryNow(nowMs);
         }
     }
 
-    /** Skips the pause after a failure to connect. */
+    /** Skips the reconnect backoff. */
     void retryNow(long nowMs) {
         if (hasFailed()) {
             retriedMs = nowMs;

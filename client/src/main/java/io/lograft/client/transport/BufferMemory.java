@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** The bounded memory for records that wait to be acknowledged. For all threads. */
+/** Limits the memory of a producer's unacknowledged records, like Kafka's {@code buffer.memory}. Thread-safe. */
 final class BufferMemory {
     private final long totalBytes;
     private final AtomicLong freeBytes;
@@ -45,7 +45,7 @@ final class BufferMemory {
         }
     }
 
-    /** Waits until that much is free, without taking it; answers a failure if that takes longer than allowed. */
+    /** Waits until this many bytes are free, without reserving them. Returns null, or a failure such as a timeout. */
     Failure await(int bytes, long timeoutMs) {
         if (bytes > totalBytes) {
             return new Failure(

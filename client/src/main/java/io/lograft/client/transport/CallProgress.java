@@ -3,8 +3,8 @@ package io.lograft.client.transport;
 import io.grpc.ClientStreamTracer;
 
 /**
- * How far one call has come. gRPC reports a refused connection and one that broke under the call alike, but only the
- * second may have made a change. Safe for use by several threads.
+ * Traces whether a gRPC call was sent, and whether a response arrived. gRPC reports a refused connection and one that
+ * broke during the call alike, but only the latter may have applied a change. Thread-safe.
  */
 final class CallProgress extends ClientStreamTracer.Factory {
     private volatile boolean isSent;

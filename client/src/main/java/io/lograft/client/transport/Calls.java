@@ -24,9 +24,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The unary calls of a client. {@link #drive} repeats one along a {@link Route}, and the other methods name the usual
- * routes. That to a coordinator is in {@code transport.group}. May be called from any thread. Answers come on the client
- * loop, and the client's end completes the futures too.
+ * Sends the SDK's unary RPCs with retries: to any broker, to all brokers, or to partition leaders. {@link #drive}
+ * accepts any {@link Route}; the one for coordinators is in {@code transport.group}. Thread-safe. Responses arrive on
+ * the client loop, and closing the client completes all pending futures.
  */
 public final class Calls {
     private static final long PROBE_TIMEOUT_MS = 5_000;
@@ -44,7 +44,7 @@ public final class Calls {
     }
 
     /**
-     * An answer or a failure.
+     * A response or a failure.
      *
      * @param wasRepeated earlier attempts have failed, and any of them may have taken effect
      * @param mayBeDone an attempt has reached a broker, and its outcome is not known
@@ -54,37 +54,40 @@ public final class Calls {
             this(answer, failure, false, false);
         }
 
-        /** Nothing but a failure. */
+        /** Returns a reply that has only a failure. */
         public static <R> Reply<R> failed(Failure failure) {
             return new Reply<>(null, failure);
         }
 
-        /** The same outcome, with the answer in other words. */
+        /** Returns this reply with its response converted. */
         public <T> Reply<T> map(Function<R, T> decode) {
             return new Reply<>(failure == null ? decode.apply(answer) : null, failure, wasRepeated, mayBeDone);
         }
     }
 
     /**
-     * A request, and how its answer is judged.
+     * A request, with the rules for evaluating its response.
      *
-     * @param refusal finds the failure in an answer, null for a good one; a passing one is tried again
-     * @param whereDone the refusal of a change that was made before. After an attempt whose outcome is not known it
-     *     says that this one has done it, and counts as a good answer, which may then be null; null for none
+     * @param refusal returns the error in a response, or null on success; a retriable one is retried
+     * @param whereDone the error with which an already applied change is rejected, or null. After an attempt with an
+     *     unknown outcome it counts as success, and the response may then be null
      */
     public record Question<Q, R>(
             MethodDescriptor<Q, R> method, Q request, Function<R, Failure> refusal, ErrorCode whereDone) {
-        /** A question, or a change that may be made twice. */
+        /** Creates a query or an idempotent change. */
         public Question(MethodDescriptor<Q, R> method, Q request, Function<R, Failure> refusal) {
             this(method, request, refusal, null);
         }
 
-        /** The failure of the call, or else the refusal in its answer. Null for a good answer. */
+        /** Returns the failure of the call or the error in its response, or null on success. */
         public Failure failureOf(Reply<R> reply) {
             return reply.failure() != null ? reply.failure() : refusal.apply(reply.answer());
         }
 
-        /** The same, but null for the refusal that an earlier one of these attempts explains. */
+        /**
+         * Returns the failure, or null on success or if an earlier attempt has applied the change. Records an unknown
+         * outcome in the retry loop.
+         */
         public Failure failureOf(Reply<R> reply, Attempts<R> attempts) {
             Failure failure = failureOf(reply);
             if (failure == null || (attempts.mayBeDone() && failure.code() == whereDone)) {
@@ -97,7 +100,7 @@ public final class Calls {
         }
     }
 
-    /** Makes attempts along the route until one succeeds, the rule allows no other, or the time is over. */
+    /** Makes attempts until one succeeds, the rule forbids a retry, or the timeout expires. */
     public <R> CompletableFuture<Reply<R>> drive(Route<R> route, RetryRule rule, long timeoutMs) {
         CompletableFuture<Reply<R>> done = new CompletableFuture<>();
         drive(route, rule, timeoutMs, done::complete);
@@ -124,34 +127,40 @@ public final class Calls {
         loop.execute(attempts::next);
     }
 
-    /** Goes from one broker to the next until one answers. */
+    /** Tries one broker after another until one responds. */
     public <Q, R> CompletableFuture<Reply<R>> anyBroker(Question<Q, R> question, RetryRule rule, long timeoutMs) {
         return drive(anyBroker.route(question), rule, timeoutMs);
     }
 
-    /** The same by the usual rule. */
+    /** Sends the request to any broker with the default retry rule. */
     public <Q, R> CompletableFuture<Reply<R>> anyBroker(Question<Q, R> question, long timeoutMs) {
         return anyBroker(question, RetryRule.ANY_BROKER, timeoutMs);
     }
 
-    /** The same for state that belongs to the client loop: {@code done} is not told of the client's end. */
+    /**
+     * Sends the request to any broker, for callers whose state belongs to the client loop. {@code done} is not notified
+     * if the client closes.
+     */
     public <Q, R> void anyBroker(Question<Q, R> question, long timeoutMs, Consumer<Reply<R>> done) {
         drive(anyBroker.route(question), RetryRule.ANY_BROKER, timeoutMs, done);
     }
 
-    /** The answers of all brokers that are not fenced, by their ids. */
+    /** Sends the request to all unfenced brokers, and returns their responses by id. */
     public <Q, R> CompletableFuture<Reply<Map<Integer, R>>> everyBroker(Question<Q, R> question, long timeoutMs) {
         return drive(new ToEveryBroker<>(this, metadata, connections, question), RetryRule.GROUP_OPERATOR, timeoutMs);
     }
 
-    /** The leaders' answers for all of the partitions, or the failure that stood in the way. */
+    /** Queries the leaders, and returns results for all partitions or else a failure. */
     public <Q, R, A> CompletableFuture<Reply<Map<TopicPartition, A>>> leadersOfAll(
             Collection<TopicPartition> partitions, LeaderQuestion<Q, R, A> question, RetryRule rule, long timeoutMs) {
         metadata.start();
         return drive(new ToLeaders<>(metadata, connections, question, partitions, ToLeaders.Need.ALL), rule, timeoutMs);
     }
 
-    /** The last reply for each partition. One that fails does not hold up the others, and a missing topic is not waited for. */
+    /**
+     * Queries the leaders, and returns the last reply for each partition. A failed partition does not block the others,
+     * and a missing topic is not waited for.
+     */
     public <Q, R, A> CompletableFuture<Map<TopicPartition, Reply<A>>> leadersOfEach(
             Collection<TopicPartition> partitions, LeaderQuestion<Q, R, A> question, RetryRule rule, long timeoutMs) {
         metadata.start();
@@ -174,14 +183,20 @@ public final class Calls {
         });
     }
 
-    /** A coordinator that is deposed refuses also what it has appended. */
+    /**
+     * Returns true if a request may have taken effect despite this error. A deposed coordinator also fails requests
+     * that it has appended.
+     */
     private static boolean leavesDoubt(ErrorCode code) {
         return code == ErrorCode.REQUEST_TIMED_OUT
                 || code == ErrorCode.OUTCOME_UNKNOWN
                 || code == ErrorCode.NOT_COORDINATOR;
     }
 
-    /** Finds out whether a channel reaches its broker, by an empty request that needs no right. {@code done} gets null if it does. */
+    /**
+     * Checks that a channel reaches its broker, with an empty request that needs no permission. {@code done} gets null
+     * on success.
+     */
     static void probe(Channel channel, Consumer<Failure> done) {
         unary(
                 channel,
@@ -191,7 +206,7 @@ public final class Calls {
                 reply -> done.accept(reply.failure()));
     }
 
-    /** One call on a channel. On the client loop. */
+    /** Makes one call without retries. Runs on the client loop. */
     public static <Q, R> void unary(
             Channel channel, MethodDescriptor<Q, R> method, Q request, long timeoutMs, Consumer<Reply<R>> done) {
         CallProgress progress = new CallProgress();

@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 
-/** Gives the channels of a client their TLS, and its calls their headers. */
+/** Configures TLS on the SDK's gRPC channels, and adds authentication and other headers to its calls. */
 public final class ChannelSecurity implements ClientInterceptor {
     private final Optional<SslContext> tls;
     private final Map<String, Supplier<String>> headers;
@@ -34,7 +34,7 @@ public final class ChannelSecurity implements ClientInterceptor {
         this.headers = headers;
     }
 
-    /** For gRPC channels that show, and trust, the certificates that the files hold at each handshake. */
+    /** Returns a TLS context for gRPC channels that uses the files' current certificates at each handshake. */
     public static SslContext context(Supplier<TlsFiles.Content> files) {
         return context(new ClientTls(files, true));
     }

@@ -28,16 +28,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The one thread of a client: does its network work, runs its callbacks and timers, owns its state. With {@code
- * directExecutor} nothing hops to another thread, so whatever runs here must not block. All methods may be called from
- * any thread.
+ * The single event loop thread of an SDK connection. It does the network I/O, runs callbacks and timers, and owns the
+ * client's state. gRPC uses {@code directExecutor}, so nothing that runs here may block. All methods are thread-safe.
  */
 public final class ClientLoop implements AutoCloseable {
     static final int MESSAGE_BYTES_MAX = 80 << 20;
     /** A stream takes about this much before it is no longer ready. */
     static final int ON_READY_THRESHOLD_BYTES = 1 << 20;
 
-    /** Of each call that the client's end cuts short. */
+    /** The failure of calls that are pending when the client closes. */
     public static final Failure CLOSED = new Failure(ErrorCode.UNAVAILABLE, "the client is closed");
 
     private final EventLoopGroup group;
@@ -77,8 +76,8 @@ public final class ClientLoop implements AutoCloseable {
     }
 
     /**
-     * Returns the future, which gets {@code atEnd} if the loop ends, or has ended, without completing it. An ended loop
-     * drops its tasks and timers, so each future that an application may wait for passes through here.
+     * Returns the future, and completes it with {@code atEnd} if the loop stops first. A stopped loop drops its tasks
+     * and timers, so every future that an application may wait for must pass through here.
      */
     public <T> CompletableFuture<T> orAtEnd(CompletableFuture<T> future, T atEnd) {
         Runnable ending = () -> future.complete(atEnd);
@@ -90,7 +89,7 @@ public final class ClientLoop implements AutoCloseable {
         return future;
     }
 
-    /** The same for a reply, which is {@link #CLOSED} then. */
+    /** Returns the future, and completes it with {@link #CLOSED} if the loop stops first. */
     public <R> CompletableFuture<Calls.Reply<R>> orClosed(CompletableFuture<Calls.Reply<R>> reply) {
         return orAtEnd(reply, Calls.Reply.failed(CLOSED));
     }
@@ -137,8 +136,8 @@ public final class ClientLoop implements AutoCloseable {
     }
 
     /**
-     * Ends the thread. At once, because a JVM that exits waits for threads that sit in native code, which this one does
-     * all the time.
+     * Stops the thread without a quiet period. An exiting JVM waits for threads in native code, where this one almost
+     * always is.
      */
     @Override
     public void close() {

@@ -3,9 +3,9 @@ package io.lograft.client.transport;
 import io.lograft.model.ErrorCode;
 
 /**
- * Observes the producers and consumers of a session: once for a batch or a poll, and for a single record only if it
- * fails. Called on the client loop and on the application's threads, so it must not block. The group of a consumer
- * without one is "".
+ * Receives metric events from an SDK connection's producers and consumers: once for each batch or poll, and for a
+ * single record only if it fails. Called on the client loop and on application threads, so it must not block. A
+ * consumer without a group has the group "".
  */
 public interface ClientObserver {
     /** The latency counts from the moment that the batch got its first record. */

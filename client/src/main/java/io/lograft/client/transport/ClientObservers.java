@@ -3,14 +3,18 @@ package io.lograft.client.transport;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/** The observers of a session; there are none unless the application wants metrics. Safe for use by several threads. */
+/**
+ * Dispatches metric events to each {@link ClientObserver} of an SDK connection. It has none unless the application
+ * binds metrics. Thread-safe.
+ */
 public final class ClientObservers {
     private record Observing(ClientObserver observer, Consumer<Throwable> onFailure) {}
 
     private final CopyOnWriteArrayList<Observing> all = new CopyOnWriteArrayList<>();
 
     /**
-     * An observer that throws is removed and its exception handed to {@code onFailure}: metrics must not stop records.
+     * Adds an observer. If it throws, it is removed and {@code onFailure} gets the exception, because metrics must not
+     * stop records.
      */
     public void add(ClientObserver observer, Consumer<Throwable> onFailure) {
         all.add(new Observing(observer, onFailure));
@@ -25,7 +29,7 @@ public final class ClientObservers {
             try {
                 event.accept(one.observer());
             } catch (RuntimeException | LinkageError e) {
-                // A LinkageError comes of a version of Micrometer that does not fit.
+                // An incompatible version of Micrometer causes a LinkageError.
                 all.remove(one);
                 one.onFailure().accept(e);
             }

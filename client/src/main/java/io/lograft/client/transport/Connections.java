@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Keeps one connection for each address, and routes the calls for a broker. A call takes the first of these that works:
+ * The SDK's pool of broker connections, one for each address. It routes a call to a broker over the first of these that
+ * works:
  *
  * <ol>
  *   <li>the broker's {@link ExternalAddresses external address}
@@ -26,8 +27,8 @@ import java.util.Map;
  *   <li>a connected broker, which relays calls of {@code relay.<broker id>.<service>/<method>}
  * </ol>
  *
- * <p>Each call names its {@link CallTarget}. An address at which another broker answers is skipped, like one that cannot
- * be connected. Owned by: client loop.
+ * <p>Each call names its {@link CallTarget}. An address at which another broker answers is skipped, like one that
+ * cannot be connected. Owned by: client loop.
  */
 public final class Connections {
     private static final int CONNECT_TIMEOUT_MS = 1_000;
@@ -41,7 +42,10 @@ public final class Connections {
     private Map<Integer, ServerAddress> external = Map.of();
     private boolean mayBeOutside = true;
     private boolean isClosed;
-    /** Has the connections and the view: this object, unless it only adds headers to the calls of another. */
+    /**
+     * The pool that holds the connections and the metadata. It is this one, unless this one only adds headers to
+     * another's calls.
+     */
     private final Connections owner;
 
     Connections(ClientLoop loop, List<ServerAddress> bootstrap, ChannelSecurity security) {
@@ -93,8 +97,9 @@ public final class Connections {
     }
 
     /**
-     * The advertised address comes last, and only if the external one is of no use, as a name that does not resolve
-     * can take seconds. It is needed inside a container, where {@code localhost:7400} looks like an external address.
+     * Returns the addresses to try. The advertised one comes last, and only if the external one does not work, because
+     * a failed DNS lookup can take seconds. It is needed inside a container, where {@code localhost:7400} looks like an
+     * external address.
      */
     private List<ServerAddress> addressesOf(ClusterView.Broker broker) {
         if (security.tunnel().isPresent()) {
@@ -109,7 +114,9 @@ public final class Connections {
         return connection(outside).mayLeadTo(broker.id()) ? List.of(outside) : List.of(outside, advertised);
     }
 
-    /** Calls to whichever broker of the client's cluster is at an address. An unreachable one starts to connect again. */
+    /**
+     * Returns a channel to any broker of the client's cluster at this address. A failed connection is retried at once.
+     */
     Channel channelAt(ServerAddress address) {
         if (owner != this) {
             return ClientInterceptors.intercept(owner.channelAt(address), security);
@@ -117,7 +124,10 @@ public final class Connections {
         return channelAt(address, view.clusterId());
     }
 
-    /** Calls to whichever broker is at an address, for the watch of the metadata, which compares the cluster ids itself. */
+    /**
+     * Returns a channel to any broker at this address, for the metadata subscription, which checks the cluster id
+     * itself.
+     */
     Channel watchChannelAt(ServerAddress address) {
         return channelAt(address, "");
     }
@@ -128,7 +138,7 @@ public final class Connections {
         return connection.channelTo(new CallTarget(clusterId, CallTarget.ANY_BROKER));
     }
 
-    /** Calls to a broker, whichever way it is reached at the time of each call. */
+    /** Returns a channel to a broker, which chooses the route for each call. */
     public Channel channelTo(int brokerId) {
         if (owner != this) {
             return ClientInterceptors.intercept(owner.channelTo(brokerId), security);
@@ -202,7 +212,7 @@ public final class Connections {
         return connection;
     }
 
-    /** Ends all connections; returns the channels, which are over a little later. */
+    /** Closes all connections, and returns the channels, which terminate a little later. */
     List<ManagedChannel> close() {
         isClosed = true;
         return connections.values().stream().map(BrokerConnection::close).toList();

@@ -36,9 +36,9 @@ import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 /**
- * Runs the readers of one consumer's partitions: keeps a fetch session with each broker that it reads from, and fills a queue
- * that the application's thread empties. The queue is bounded by the credit that was granted. Public methods may be
- * called from any thread; the rest runs on the client loop.
+ * The network shell of one SDK consumer. It runs a {@code PartitionFetcher} for each partition, keeps a fetch stream to
+ * each broker, and fills a queue that the application's thread drains. The granted credit bounds the queue. Public
+ * methods are thread-safe; the rest runs on the client loop.
  */
 public final class ConsumerRuntime {
     private static final long LOOK_UP_MS = 10_000;
@@ -55,7 +55,7 @@ public final class ConsumerRuntime {
     private final Consumer<ClusterView> onView = this::onView;
 
     private final Map<TopicPartition, Lane> lanes = new HashMap<>();
-    /** How many partitions the topics have of which the application wants all. */
+    /** The partition count of each topic that is assigned as a whole. */
     private final Map<String, Integer> watched = new HashMap<>();
 
     private Runnable onPartitionsAdded = () -> {};
@@ -66,12 +66,12 @@ public final class ConsumerRuntime {
     private boolean isClosed;
 
     /**
-     * How a consumer works.
+     * The fetch settings of a consumer.
      *
-     * @param prefetchBytes the bytes that may be on its way or wait for the application, over all brokers
-     * @param maxPartitionBytes greatest size of one partition's data in one answer
-     * @param outOfRange where to go from an offset that does not exist; null: report it
-     * @param rack whose followers are read instead of leaders elsewhere; empty for none
+     * @param prefetchBytes the bytes that may be in flight or buffered, over all brokers
+     * @param maxPartitionBytes the maximum size of one partition's data in one response
+     * @param outOfRange the reset target for an offset that is out of range; null to report the error
+     * @param rack the rack whose followers are preferred to leaders elsewhere; empty for none
      */
     public record Settings(
             LongSupplier prefetchBytes,
@@ -90,7 +90,7 @@ public final class ConsumerRuntime {
         /** Its topic was deleted. */
         private boolean isGone;
 
-        /** The topic has come back since, and the application was told. Its next request gets a new lane. */
+        /** The topic was restored, and the application was notified. Its next request gets a new state. */
         private boolean isRestored;
 
         private boolean isRemoved;
@@ -145,7 +145,10 @@ public final class ConsumerRuntime {
         return Optional.ofNullable(readFailures.get(partition));
     }
 
-    /** Tells on the client loop when one of these topics has got more partitions, and no longer of those before. */
+    /**
+     * Runs {@code onAdded} on the client loop when one of these topics gains partitions. Replaces any earlier
+     * registration.
+     */
     public void watch(Set<String> topics, Runnable onAdded) {
         loop.execute(() -> {
             watched.clear();
@@ -154,12 +157,15 @@ public final class ConsumerRuntime {
         });
     }
 
-    /** Hands an event to a partition's reader; {@code generation} marks the chunks that it leads to. */
+    /** Sends an event to a partition's fetcher. {@code generation} marks the resulting chunks. */
     public void send(TopicPartition partition, ReaderEvent event, long generation) {
         send(partition, event, generation, offset -> {});
     }
 
-    /** The same, and tells on the client loop where the event led to, if the leader had to be asked. */
+    /**
+     * Sends an event to a partition's fetcher. If it causes an offset lookup, {@code onPositioned} gets the offset on
+     * the client loop.
+     */
     public void send(TopicPartition partition, ReaderEvent event, long generation, LongConsumer onPositioned) {
         loop.execute(() -> {
             if (!isClosed) {
@@ -179,7 +185,7 @@ public final class ConsumerRuntime {
         });
     }
 
-    /** Reads the partition no more. */
+    /** Stops fetching the partition. */
     public void remove(TopicPartition partition) {
         loop.execute(() -> {
             Lane lane = lanes.get(partition);
@@ -194,7 +200,7 @@ public final class ConsumerRuntime {
         });
     }
 
-    /** The application is done with data from these brokers; more may be fetched. */
+    /** Returns credit to these brokers for data that the application has consumed. */
     public void consumed(Map<Integer, Long> bytesByBroker) {
         Map<Integer, Long> bytes = Map.copyOf(bytesByBroker);
         loop.execute(() -> {
@@ -243,7 +249,7 @@ public final class ConsumerRuntime {
         return view.topic(topic).map(known -> known.partitions().size()).orElse(0);
     }
 
-    /** Data or a refusal for one partition. The caller flushes the streams afterwards. */
+    /** Handles the data or the error of one partition. The caller flushes the streams afterwards. */
     void onFetched(FetchStream stream, FetchedPartition message) {
         Lane lane = laneOf(message);
         if (lane == null || lane.reader.number() != message.getNumber()) {
@@ -282,7 +288,7 @@ public final class ConsumerRuntime {
         }
         chunks.add(new FetchedChunk(lane.partition, lane.generation, records, stream.broker(), -1, null));
         if (batches.fault().isPresent() || nextOffset < 0) {
-            // The application's thread finds and reports the same fault; it goes on where it tells us to.
+            // The application's thread finds and reports the same fault. Fetching resumes when it seeks.
             step(lane, ReaderEvent.Pause.INSTANCE);
         } else {
             step(lane, new ReaderEvent.Fetched(message.getNumber(), nextOffset, lastEpoch));
@@ -409,7 +415,7 @@ public final class ConsumerRuntime {
         offsets.find(lane.partition, lookUp.place(), settings.isolation(), LOOK_UP_MS)
                 .thenAccept(reply -> {
                     if (lane.isRemoved && reply.failure() == null) {
-                        // The group begins there all the same, whichever member reads the partition next.
+                        // The offset is still the group's start, whichever member reads the partition next.
                         lane.reportPosition(reply.answer());
                     }
                     if (isClosed || lane.reader.number() != lookUp.number()) {
@@ -421,7 +427,7 @@ public final class ConsumerRuntime {
                     } else {
                         ErrorCode code = reply.failure().code();
                         step(lane, new ReaderEvent.NotFound(lookUp.number(), reply.failure()));
-                        // A passing failure is not reported to the application.
+                        // A retriable failure is not reported to the application.
                         if (!code.isRetriable()
                                 || code == ErrorCode.UNKNOWN_TOPIC
                                 || code == ErrorCode.UNKNOWN_PARTITION) {

@@ -12,7 +12,10 @@ import io.lograft.proto.v1.FetchServiceGrpc;
 import io.lograft.proto.v1.FetchedPartition;
 import io.lograft.wire.SharedAnswers;
 
-/** The fetch session with one broker. Changes are gathered and sent at {@link #flush}. Owned by: client loop. */
+/**
+ * A consumer's gRPC fetch stream to one broker. Assignment changes and credit are batched until {@link #flush}. Owned
+ * by: client loop.
+ */
 final class FetchStream extends ClientCall.Listener<FetchResponse> {
     private static final int MESSAGES_ASKED = 4;
     private static final MethodDescriptor<FetchRequest, FetchResponse> FETCH =
@@ -42,7 +45,7 @@ final class FetchStream extends ClientCall.Listener<FetchResponse> {
         call.request(MESSAGES_ASKED);
     }
 
-    /** The request that goes out next, to be added to. */
+    /** Returns the builder of the next request. */
     FetchRequest.Builder next() {
         if (next == null) {
             next = FetchRequest.newBuilder();

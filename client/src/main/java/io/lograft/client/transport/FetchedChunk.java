@@ -6,13 +6,13 @@ import io.lograft.model.TopicPartition;
 import java.nio.ByteBuffer;
 
 /**
- * An item that the loop hands to the application's thread for one partition, in order: record batches, a position that
- * moved by itself, or a failure that the application has to decide about.
+ * One partition's fetch result, which the client loop passes to the consumer's thread in order: record batches, a
+ * position from an offset lookup, or a failure for the application.
  *
  * @param generation the partition's seek count when it was read; older chunks are dropped
  * @param records whole record batches; null for the other kinds
  * @param broker whose credit the bytes count against
- * @param position where reading goes on, -1 if that did not change
+ * @param position the new position, or -1 if it is unchanged
  * @param failure null if there is none
  */
 public record FetchedChunk(

@@ -7,11 +7,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Fails a connection that is accepted but never answered, as by a tunnel whose other end is gone. gRPC has no limit for
- * that, so its streams would wait for ever. Owned by: the connection's loop.
+ * A Netty handler that fails a connection whose peer accepts it but sends nothing, such as a tunnel whose other end is
+ * gone. gRPC has no timeout for that, so its streams would wait forever. Owned by: the connection's loop.
  */
 final class HandshakeTimeout extends ChannelInboundHandlerAdapter {
-    /** A broker paces a storm of new connections, so its first answer can take several seconds. */
+    /** A broker rate-limits new connections, so its first response can take several seconds. */
     static final int SECONDS = 20;
 
     private Future<?> timer;

@@ -25,20 +25,23 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Begins the channels of clients and brokers. It has a resolver of its own, because gRPC's refuses hosts with an
- * underscore, and logs a stack trace for a name that does not resolve.
+ * Creates the gRPC channel builders of clients and brokers. It has its own name resolver, because gRPC's rejects hosts
+ * with an underscore, and logs a stack trace for a name that does not resolve.
  */
 public final class HostChannels {
     private static final String SCHEME = "lograft-alias";
 
     private HostChannels() {}
 
-    /** Throws IllegalArgumentException for a text that is no host. */
+    /** Returns a channel builder for this address. Throws IllegalArgumentException for an invalid host. */
     public static NettyChannelBuilder to(String host, int port) {
         return host.contains("_") ? lookedUp(host, port) : NettyChannelBuilder.forAddress(host, port);
     }
 
-    /** Logs nothing for an unknown name. That is normal for a client outside the brokers' network, whose calls are relayed. */
+    /**
+     * Returns a channel builder that logs nothing for an unknown name. That is normal for a client outside the brokers'
+     * network, whose calls are relayed.
+     */
     static NettyChannelBuilder ofClient(String host, int port) {
         boolean isLiteral = host.contains(":") || host.matches("[0-9.]+");
         return isLiteral ? NettyChannelBuilder.forAddress(host, port) : lookedUp(host, port);
@@ -74,7 +77,7 @@ public final class HostChannels {
         }
     }
 
-    /** Registers itself with gRPC when the first such host is used. */
+    /** Provides the custom name resolver, and registers itself with gRPC on first use. */
     private static final class Aliases extends NameResolverProvider {
         static {
             NameResolverRegistry.getDefaultRegistry().register(new Aliases());

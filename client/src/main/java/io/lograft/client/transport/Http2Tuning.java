@@ -18,8 +18,8 @@ import io.netty.handler.codec.http2.Http2Settings;
 import java.util.function.Consumer;
 
 /**
- * Fits gRPC's connections to batches of records, at clients and brokers alike. HTTP/2 and Netty work in pieces of 16 to
- * 64 KiB by themselves, and a piece costs more CPU time than its bytes do.
+ * Tunes HTTP/2 frames, windows and socket buffers for record batches, in both clients and brokers. By default HTTP/2
+ * and Netty use pieces of 16 to 64 KiB, whose overhead costs more CPU time than their bytes.
  */
 public final class Http2Tuning {
     /** Each window begins at this size, and {@link LinkWindows} lets it grow. */
@@ -36,12 +36,12 @@ public final class Http2Tuning {
 
     private Http2Tuning() {}
 
-    /** For a client whose sockets come from the factory. */
+    /** Tunes a client whose sockets come from the factory. */
     public static NettyChannelBuilder applyTo(NettyChannelBuilder client, ChannelFactory<Channel> sockets) {
         return applyTo(client, sockets, LinkWindows.Memory.UNBOUNDED);
     }
 
-    /** The same for a client that may leave its streams unread. */
+    /** Tunes a client that may leave its streams unread, so that its windows grow only within {@code memory}. */
     public static NettyChannelBuilder applyTo(
             NettyChannelBuilder client, ChannelFactory<Channel> sockets, LinkWindows.Memory memory) {
         return client.flowControlWindow(FLOW_CONTROL_WINDOW_BYTES).channelFactory(() -> {
@@ -57,7 +57,7 @@ public final class Http2Tuning {
     }
 
     /**
-     * For a server whose listening sockets come from the factory.
+     * Tunes a server whose listening sockets come from the factory.
      *
      * @param accepted gets each connection before it is registered with its loop
      */

@@ -14,9 +14,9 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Producer ids from the cluster: all partitions share the newest one, and another is asked for when a partition cannot
- * use it any longer. A partition gets each id once, because its sequences start at 0 with it. That also holds for the
- * new lane of a topic that was deleted and restored. Owned by: client loop.
+ * Allocates producer ids for an idempotent producer. All partitions share the newest id, and another is requested when
+ * a partition can no longer use it. A partition gets each id only once, because its sequences restart at 0. That also
+ * holds after its topic was deleted and restored. Owned by: client loop.
  */
 final class IdentityPool {
     private static final long ATTEMPTS_MS = 30_000;
@@ -45,7 +45,7 @@ final class IdentityPool {
         this.granted = granted;
     }
 
-    /** Grants the lane an identity that its partition has not had, now or later. */
+    /** Grants the writer an identity that its partition has not had, now or later. */
     void ask(PartitionLane lane) {
         if (newest != null
                 && holders.add(new PartitionId(lane.topicId(), lane.partition().partition()))) {

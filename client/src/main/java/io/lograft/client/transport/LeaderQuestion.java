@@ -8,11 +8,11 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * A question for the leaders of partitions. Both functions run on the client loop.
+ * An RPC that the SDK splits among partition leaders. Both functions run on the client loop.
  *
- * @param request asks one leader about these partitions, which the view contains
- * @param replies reads a response as one reply for each partition, in the order of the request. A reply may have an
- *     answer beside its failure
+ * @param request builds one leader's request for these partitions, which the view contains
+ * @param replies splits a response into one reply for each partition, in request order. A reply may have both a result
+ *     and a failure
  */
 public record LeaderQuestion<Q, R, A>(
         MethodDescriptor<Q, R> method,

@@ -12,9 +12,9 @@ import io.netty.handler.codec.http2.Http2Stream;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Fits the receive windows of one connection to its link. It measures the round trip with pings while much data arrives.
- * gRPC's own tuning would enlarge the windows of all streams at once and for good, which no memory budget could cover.
- * Owned by: the connection's network loop.
+ * Adapts the HTTP/2 receive windows of one connection to its bandwidth and round-trip time, which it measures with
+ * pings under load. gRPC's own tuning would enlarge all streams' windows at once and permanently, which no memory
+ * budget could cover. Owned by: the connection's network loop.
  */
 public final class LinkWindows extends Http2FrameListenerDecorator {
     private static final long PING = 0x4c6f6772616674L;

@@ -14,8 +14,8 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Sends batches of another log to the leaders of partitions. Tries once: after a failure the caller has to see where
- * the log ends now. {@link #append} may be called from any thread.
+ * Implements {@code Admin.appendAtOffset}: sends batches imported from another log to a partition's leader. It does not
+ * retry, so after a failure the caller must check the log end offset. {@link #append} is thread-safe.
  */
 public final class LogTransfers {
     private final ClientLoop loop;
@@ -28,7 +28,7 @@ public final class LogTransfers {
         this.connections = connections;
     }
 
-    /** Appends the batches at the offsets that they have; answers the offset after them, or the failure. */
+    /** Appends the batches at their original offsets. Completes with the next offset, or the failure. */
     public CompletableFuture<Calls.Reply<Long>> append(TopicPartition partition, ByteBuffer batches, long timeoutMs) {
         CompletableFuture<Calls.Reply<Long>> done = new CompletableFuture<>();
         metadata.await(view -> leader(view, partition) >= 0, timeoutMs)

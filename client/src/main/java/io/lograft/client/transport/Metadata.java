@@ -25,11 +25,13 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Keeps the view of the cluster up to date: one watch stream to some broker; when it breaks, stays without its first
- * answer, or the broker does not answer a probe, to the next one. Where metadata seem to be out of date, a second watch
- * is opened to another broker, and takes the place of the first one with its first answer: the first one may be the
- * better, and the second broker the one that is in trouble. Owned by: client loop, but for {@link #view}, {@link
- * #await} and {@link #start}, which any thread may use.
+ * Keeps the SDK's cluster metadata current through a watch stream to one broker. It moves to the next broker if the
+ * stream breaks, its first response is late, or a probe fails.
+ *
+ * <p>If the metadata seems stale, it opens a second watch to another broker. That replaces the first only once it
+ * responds, because the second broker may be the faulty one.
+ *
+ * <p>Owned by: client loop, except for {@link #view}, {@link #await} and {@link #start}, which are thread-safe.
  */
 public final class Metadata {
     private static final long FIRST_ANSWER_MS = 3_000;
@@ -37,7 +39,10 @@ public final class Metadata {
     private static final long PROBE_TIMEOUT_MS = 2_000;
     private static final long SUSPECT_AGAIN_MS = 2_000;
 
-    /** A broker that names no controller so many times in a row may be cut off, and then tells of no more changes. */
+    /**
+     * A broker that reports no controller this many times in a row may be partitioned away, and would then push no more
+     * changes.
+     */
     private static final int PROBES_WITHOUT_CONTROLLER = 4;
 
     private final ClientLoop loop;
@@ -57,7 +62,7 @@ public final class Metadata {
     private int failures;
     private long suspectedMs = Long.MIN_VALUE / 2;
     private Failure lastFailure = new Failure(ErrorCode.UNAVAILABLE, "no broker was asked yet");
-    /** Why no broker tells anything; null while one does, or not all have been asked. */
+    /** Why no broker provides metadata; null while one does, or some have not been tried. */
     private volatile Failure outage;
 
     private record Waiter(
@@ -85,14 +90,15 @@ public final class Metadata {
         });
     }
 
-    /**
-     * Completes with the first view for which the test holds, or the failure that stood in the way until the timeout.
-     */
+    /** Completes with the first view that satisfies the predicate, or with the last failure after the timeout. */
     public CompletableFuture<Calls.Reply<ClusterView>> await(Predicate<ClusterView> isEnough, long timeoutMs) {
         return await(isEnough, timeoutMs, timeoutMs);
     }
 
-    /** The same; while no broker answers, the time does not count, but for the most that it may take in all. */
+    /**
+     * Waits for a view that satisfies the predicate. {@code timeoutMs} runs only while a broker responds, and
+     * {@code timeoutMsMax} limits the whole wait.
+     */
     public CompletableFuture<Calls.Reply<ClusterView>> await(
             Predicate<ClusterView> isEnough, long timeoutMs, long timeoutMsMax) {
         CompletableFuture<Calls.Reply<ClusterView>> done = new CompletableFuture<>();
@@ -110,7 +116,7 @@ public final class Metadata {
         return loop.orAtEnd(done, new Calls.Reply<>(ClusterView.EMPTY, ClientLoop.CLOSED));
     }
 
-    /** Why no broker can be reached, of all that are known; empty while one can. Any thread may ask. */
+    /** Returns why no known broker can be reached, or empty if one can. Thread-safe. */
     public Optional<Failure> outage() {
         return Optional.ofNullable(outage);
     }
@@ -136,7 +142,7 @@ public final class Metadata {
         listeners.add(listener);
     }
 
-    /** Calls it no more. */
+    /** Removes a listener. */
     public void forget(Consumer<ClusterView> listener) {
         listeners.remove(listener);
     }
@@ -148,7 +154,7 @@ public final class Metadata {
         }
     }
 
-    /** Something is wrong that metadata should have told: ask another broker, too, but not all the time. */
+    /** Opens a second watch to another broker, because the metadata seems stale. Rate-limited. */
     public void suspect() {
         long nowMs = ClientLoop.nowMs();
         if (watch == null || nowMs - suspectedMs < SUSPECT_AGAIN_MS) {
@@ -281,7 +287,7 @@ public final class Metadata {
             }
         }
 
-        /** The second watch has answered: it is the one from now on. */
+        /** Replaces the first watch with this one, which has now responded. */
         private void takeOver() {
             Watch former = watch;
             watch = this;

@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Asks the leaders of partitions for offsets, again after each change of leader, until all have answered or time is up.
- * {@link #ask} may be called from any thread.
+ * Sends the SDK's ListOffsets queries to partition leaders, and retries across leader changes until the timeout.
+ * {@link #ask} is thread-safe.
  */
 public final class OffsetLookup {
     private final Calls calls;
@@ -32,7 +32,7 @@ public final class OffsetLookup {
         this.metadata = metadata;
     }
 
-    /** A question about a partition: one of its ends, a time, or the age of a record. */
+    /** An offset query for one partition, such as for its start, its end, a timestamp, or the age of a record. */
     public sealed interface Question permits Earliest, Latest, AtOrAfter, MaxTimestamp, AgeOf, LastOf {}
 
     /** The log start offset. */
@@ -55,33 +55,31 @@ public final class OffsetLookup {
     /** The record with the greatest timestamp, the first of them where several have it. */
     public record MaxTimestamp() implements Question {}
 
-    /** How old the record at this offset is, or the next one behind it. */
+    /** The age of the first record at or after this offset. */
     public record AgeOf(long offset) implements Question {}
 
     /** The last record of the producer with this name. */
     public record LastOf(String producerName) implements Question {}
 
     /**
-     * An offset, -1 where there is none, with its record's timestamp where that was asked for.
+     * The result of a query: an offset or -1, with its record's timestamp if requested.
      *
      * @param ageMs of the record, by the clock of its leader; 0 where it was not asked for, or there is no record
-     * @param sequence of the record, for the last one of a producer with a name; 0 where none is remembered
-     * @param heldCount the offsets behind the last stable one, if that was asked for
+     * @param sequence the last sequence of a named producer; 0 if the partition has none
+     * @param heldCount the number of offsets beyond the last stable offset, if that was requested
      */
     public record Answer(long offset, long timestampMs, int leaderEpoch, long ageMs, long sequence, long heldCount) {}
 
-    /** For each partition an answer, or why there is none. */
+    /** The result or the failure of each partition. */
     public record Answers(Map<TopicPartition, Answer> found, Map<TopicPartition, Failure> missing) {}
 
-    /** Answers for all partitions, or the failure that stood in the way. */
+    /** Returns results for all partitions, or else a failure. */
     public CompletableFuture<Calls.Reply<Map<TopicPartition, Answer>>> ask(
             Map<TopicPartition, Question> questions, long timeoutMs) {
         return calls.leadersOfAll(questions.keySet(), forLeaders(questions), RetryRule.OFFSETS, timeoutMs);
     }
 
-    /**
-     * The same, where one partition without a leader, or without a topic, is no reason to tell nothing of the others.
-     */
+    /** Returns a result or a failure for each partition, so that a missing leader or topic does not fail the others. */
     public CompletableFuture<Answers> askEach(Map<TopicPartition, Question> questions, long timeoutMs) {
         return calls.leadersOfEach(questions.keySet(), forLeaders(questions), RetryRule.OFFSETS_IF_PRESENT, timeoutMs)
                 .thenApply(replies -> {
@@ -97,7 +95,7 @@ public final class OffsetLookup {
                 });
     }
 
-    /** The offset of a place in the log of one partition, or the failure that stood in the way. */
+    /** Resolves a seek target to an offset, or returns the failure. */
     public CompletableFuture<Calls.Reply<Long>> find(
             TopicPartition partition, LogPlace place, Isolation isolation, long timeoutMs) {
         Question end = place.end() == LogEdge.EARLIEST ? new Earliest() : new Latest(isolation);
@@ -106,7 +104,7 @@ public final class OffsetLookup {
             if (atEnd.failure() != null || !place.isByTime()) {
                 return CompletableFuture.completedFuture(atEnd);
             }
-            // Asked after the end: a record written in between lies behind either answer.
+            // The end is queried first, so that neither result skips a record written in between.
             long leftMs = Math.max(1, deadlineMs - ClientLoop.nowMs());
             return offset(partition, new AtOrAfter(place.sinceMs(), isolation), leftMs)
                     .thenApply(byTime -> byTime.failure() == null && byTime.answer() < 0 ? atEnd : byTime);

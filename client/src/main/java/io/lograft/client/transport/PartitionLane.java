@@ -15,10 +15,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The way of one partition's records from the application's threads to the client loop. Threads add records under the
- * lane's lock, which is held for one record at a time; the loop takes batches out under it and runs the sender. Guarded
- * by the lane's lock: accumulator, the failure that closed it, counts of records. Owned by the client loop: the
- * rest.
+ * Passes a producer's records for one partition from the application's threads to the client loop. Threads append under
+ * its lock, one record at a time. The loop takes batches under that lock, and runs the sender.
+ *
+ * <p>The lock guards the accumulator, the closing failure and the record counts. The client loop owns the rest.
  */
 public final class PartitionLane implements BatchSource {
     private final ProducerRuntime runtime;
@@ -28,16 +28,16 @@ public final class PartitionLane implements BatchSource {
     private final AtomicBoolean isWoken = new AtomicBoolean();
     private long appendedCount;
     private long doneCount;
-    /** Of the keyless records since they came to this partition. */
+    /** The bytes of keyless records since this became the sticky partition. */
     private int stickyBytes;
 
     private Failure closedBy;
-    /** The failure that closed the lane names the sequence from which on nothing is written. */
+    /** True if {@code closedBy} names the first sequence that is not written. */
     private boolean isStopped;
 
     final PartitionSender sender;
     ClusterView seenView;
-    /** The first failure of a producer with a name behind which nothing may be written; null if there was none. */
+    /** The first failure that blocks a named producer's later records; null if there was none. */
     Failure stoppedBy;
 
     PartitionLane(ProducerRuntime runtime, TopicPartition partition, TopicId topicId) {
@@ -62,8 +62,8 @@ public final class PartitionLane implements BatchSource {
     }
 
     /**
-     * Adds a record; waits for memory where there is none and the thread may wait. Answers why it did not, null if it
-     * did; the outcome is not told then.
+     * Appends a record, waiting for memory if the thread may block. Returns null on success, or else a failure, which
+     * the caller must pass to the outcome.
      *
      * @param sizeBytesMax the most that the record takes in a batch
      */
@@ -97,7 +97,7 @@ public final class PartitionLane implements BatchSource {
         }
     }
 
-    /** For a producer with a name: nothing behind a record that may still be wanted is taken, either. */
+    /** Rejects a named producer's record. If the application may resend it, all later records are rejected too. */
     private synchronized Failure refuse(Failure failure, long sequence) {
         if (!NamedStops.isCausedBy(failure.code())) {
             accumulator.passOver();
@@ -109,7 +109,7 @@ public final class PartitionLane implements BatchSource {
         return closedBy;
     }
 
-    /** Adds a keyless record if such records stay with this partition; else answers false and does nothing. */
+    /** Appends a keyless record if this partition stays the sticky one. Otherwise returns false. */
     public synchronized boolean appendIfSticky(
             long timestampMs, byte[] value, List<RecordHeader> headers, RecordOutcome outcome, int sizeBytesMax) {
         boolean stays = closedBy == null && (accumulator.hasRoom(sizeBytesMax) || mayOpenSticky(sizeBytesMax));
@@ -125,8 +125,8 @@ public final class PartitionLane implements BatchSource {
     }
 
     /**
-     * Records gather behind an unanswered batch. On an idle partition each would leave alone, and cost every replica an
-     * fsync.
+     * Returns true if keyless records may open another batch here, behind an unacknowledged one. On an idle partition
+     * each would be sent alone, and cost every replica an fsync.
      */
     private boolean mayOpenSticky(int sizeBytesMax) {
         return appendedCount > doneCount
@@ -148,12 +148,12 @@ public final class PartitionLane implements BatchSource {
         }
     }
 
-    /** The loop is about to look at the lane; a record added from now on wakes it again. */
+    /** Clears the wake-up flag before the loop handles this partition, so that a later record wakes it again. */
     void clearWoken() {
         isWoken.set(false);
     }
 
-    /** So many more records are acknowledged or have failed. */
+    /** Counts records that were acknowledged or have failed. */
     synchronized void done(int recordCount) {
         doneCount += recordCount;
         if (doneCount == appendedCount) {
@@ -165,7 +165,7 @@ public final class PartitionLane implements BatchSource {
         return doneCount;
     }
 
-    /** Closes the open batch, so that it is sent at once; answers how many records were ever added. */
+    /** Closes the open batch so that it is sent at once, and returns the total number of records appended. */
     synchronized long closeOpen() {
         accumulator.close();
         return appendedCount;

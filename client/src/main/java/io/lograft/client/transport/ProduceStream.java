@@ -22,8 +22,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The stream of batches to one broker. Added batches go out at {@link #flush}, several batches to a message, as far as
- * flow control lets it. Owned by: client loop.
+ * A producer's gRPC stream to one broker. {@link #flush} sends the added batches, several per message, as far as flow
+ * control allows. Owned by: client loop.
  */
 final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
     private static final int MESSAGE_BYTES_TARGET = 1 << 20;
@@ -44,7 +44,7 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
     private boolean isFinishing;
     private boolean isClosed;
 
-    /** A copy of a batch that was sent and not answered. */
+    /** A batch in flight. */
     record Sent(PartitionLane lane, ProducerBatch batch, long senderCorrelationId) {}
 
     ProduceStream(ProducerRuntime runtime, int broker, Channel channel) {

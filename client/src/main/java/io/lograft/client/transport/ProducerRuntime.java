@@ -31,9 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the senders of one producer's partitions and carries out their effects: keeps a stream to each leader's broker,
- * hands answers, breaks, metadata and timers back. Public methods may be called from any thread; the rest runs on the
- * client loop.
+ * The network shell of one SDK producer. It runs a {@code PartitionSender} for each partition, and keeps a stream to
+ * each leader. It feeds responses, stream failures, metadata and timers back to the senders. Public methods are
+ * thread-safe; the rest runs on the client loop.
  */
 public final class ProducerRuntime {
     private static final Logger LOG = LoggerFactory.getLogger(ProducerRuntime.class);
@@ -61,11 +61,11 @@ public final class ProducerRuntime {
     private final Map<Integer, ProduceStream> streams = new HashMap<>();
     private final List<PartitionLane> lanes = new ArrayList<>();
 
-    /** The lanes that have opened a batch since the last linger ended. They all leave when the next one ends. */
+    /** The partitions that have opened a batch since the last linger ended. All are sent when the next one ends. */
     private final Set<PartitionLane> lingering = new LinkedHashSet<>();
 
     private final List<Flush> flushes = new ArrayList<>();
-    /** Written by the loop, read also by the threads that make lanes. */
+    /** Written by the loop, and also read by the threads that create partition writers. */
     private volatile Failure closedBy;
 
     private long nextWarningMs = Long.MIN_VALUE;
@@ -73,10 +73,13 @@ public final class ProducerRuntime {
     /** The identity of the present transaction; null for a producer without transactions. */
     private ProducerIdentity transaction;
 
-    /** Their sequences under that identity are lost with their lanes, so a restore does not open them to it again. */
+    /**
+     * The topics deleted during this transaction. Their sequences are lost, so it may not write to them even if they
+     * are restored.
+     */
     private final Set<TopicId> deletedInTransaction = new HashSet<>();
 
-    /** A caller waits until each of these lanes has this many records done. */
+    /** A pending flush, which completes when each partition has finished this many records. */
     private record Flush(Map<PartitionLane, Long> targets, CompletableFuture<Void> done) {}
 
     ProducerRuntime(
@@ -110,7 +113,7 @@ public final class ProducerRuntime {
         return metadata.view();
     }
 
-    /** The lanes of a topic; null while the topic is not known. */
+    /** Returns the partition writers of a topic, or null while the topic is unknown. */
     public TopicLanes topic(String name) {
         ClusterView.Topic known = metadata.view().topics().get(name);
         TopicLanes present = topics.get(name);
@@ -131,8 +134,8 @@ public final class ProducerRuntime {
     }
 
     /**
-     * A topic was recreated or restored: answers why records of a producer with a name did not get into the old one, null if all
-     * did.
+     * Ends the previous incarnation of a recreated or restored topic. Returns why a named producer's records failed in
+     * it, or null if none did.
      */
     private Failure endOf(TopicLanes old) {
         CompletableFuture<Failure> first = new CompletableFuture<>();
@@ -167,7 +170,7 @@ public final class ProducerRuntime {
         stepAll(SenderEvent.BufferFull.INSTANCE);
     }
 
-    /** Any thread. */
+    /** Returns the number of partition writers. Thread-safe. */
     public int laneCount() {
         return laneCount.get();
     }
@@ -202,7 +205,7 @@ public final class ProducerRuntime {
         step(lane, new SenderEvent.Aborted(closedBy));
     }
 
-    /** A lane has something for the loop. From any thread. */
+    /** Schedules a partition that has new work on the loop. Thread-safe. */
     void woken(PartitionLane lane) {
         woken.add(lane);
         if (isWakeScheduled.compareAndSet(false, true)) {
@@ -268,8 +271,8 @@ public final class ProducerRuntime {
     }
 
     /**
-     * Fails the unacknowledged records, and ends the streams. Where brokers do not answer (acks NONE) nothing but the
-     * end of a stream tells that they have the batches, so that is waited for, for the timeout, within 2 to 30 s.
+     * Fails the unacknowledged records, and ends the streams. With acks NONE, only a stream's end shows that the broker
+     * has the batches, so this waits for it. The timeout is clamped to between 2 and 30 s.
      */
     public CompletableFuture<Void> close(long timeoutMs) {
         long finishMs = Math.max(FINISH_MS_MIN, Math.min(timeoutMs, FINISH_MS_MAX));
@@ -331,7 +334,7 @@ public final class ProducerRuntime {
         flushStreams();
     }
 
-    /** An answer to a batch. The caller flushes the streams afterwards. */
+    /** Handles the broker's result for a batch. The caller flushes the streams afterwards. */
     void onResult(ProduceStream.Sent sent, ProduceResult result) {
         PartitionLane lane = sent.lane();
         if (result.hasLeaderHint()) {
@@ -365,7 +368,7 @@ public final class ProducerRuntime {
     void streamClosed(ProduceStream stream, Failure failure, List<ProduceStream.Sent> unanswered) {
         loop.execute(() -> {
             if (failure.code() == ErrorCode.UNAUTHENTICATED) {
-                // A broker says so before it reads any batch, and would say it to the next stream too.
+                // A broker returns this error before it reads any batch, and would return it on the next stream too.
                 unanswered.forEach(sent ->
                         step(sent.lane(), new SenderEvent.Refused(sent.batch(), sent.senderCorrelationId(), failure)));
             }
@@ -378,7 +381,7 @@ public final class ProducerRuntime {
         List.copyOf(lanes).forEach(lane -> step(lane, new SenderEvent.Throttled(broker)));
     }
 
-    /** Without acknowledgements no callback can tell that records are denied, or refused by an overloaded broker. */
+    /** Logs denials and overload with acks=none, because no callback can report them. */
     void onUnawaited(Failure failure) {
         if (failure.code().isDenial() || failure.code() == ErrorCode.BUSY) {
             warnIfUnacknowledged(failure);
@@ -462,7 +465,7 @@ public final class ProducerRuntime {
                     batch.recordCount(),
                     batch.bytes().length,
                     Math.max(0, nowMs - batch.createdMs())));
-            // First, so that a thread which the outcome wakes finds the lane idle.
+            // This comes first, so that a thread woken by the outcome finds the partition idle.
             done(lane, batch);
             batch.acknowledge(acknowledge.ack());
             return true;
@@ -474,7 +477,7 @@ public final class ProducerRuntime {
             fail.batch().fail(fail.failure());
             return true;
         } else if (effect instanceof SenderEffect.AskIdentity && transaction == null) {
-            // A lane of a transaction gets its identity when it is registered.
+            // In a transaction, a partition gets its identity when it is registered.
 
             loop.execute(() -> identities.ask(lane));
         } else if (effect instanceof SenderEffect.WakeAt wakeAt) {

@@ -5,9 +5,9 @@ import io.lograft.proto.v1.Acks;
 import io.lograft.record.Compression;
 
 /**
- * How a producer works.
+ * The internal configuration of a {@link ProducerRuntime}, derived from {@code ProducerOptions}.
  *
- * @param batchBytes size that a batch does not pass before compression, unless by its first record
+ * @param batchBytes the maximum uncompressed size of a batch, unless its first record is larger
  * @param bufferBytes memory for records that wait to be acknowledged
  * @param blockMs how long adding a record may wait for memory or metadata
  * @param requestTimeoutMs how long a leader may wait for its followers before it answers

@@ -3,7 +3,7 @@ package io.lograft.client.transport;
 import io.lograft.model.ErrorCode;
 import java.util.concurrent.atomic.LongAdder;
 
-/** A producer's counts of records. Safe for use by several threads. */
+/** Counts a producer's sent, acknowledged and failed records. Thread-safe. */
 public final class SendCounts {
     private final LongAdder sent = new LongAdder();
     private final LongAdder acknowledged = new LongAdder();

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * All that belongs to one connected client: its loop, connections and metadata, and the runtimes that share them. For
- * all threads; connects on first use.
+ * The shared internals of one SDK connection: its event loop, broker connections and metadata. It creates the producer
+ * and consumer runtimes that use them. Thread-safe; connects on first use.
  */
 public final class Session implements AutoCloseable {
     private static final long CLOSE_MS_MAX = 1_000;
@@ -31,9 +31,7 @@ public final class Session implements AutoCloseable {
     private final long connectTimeoutMs;
     private final boolean ownsLoop;
 
-    /**
-     * A session with the cluster that these brokers belong to; one live one is enough, which has to be found in time.
-     */
+    /** Creates a session. One bootstrap broker must be reachable within the connect timeout. */
     public Session(List<ServerAddress> bootstrap, long connectTimeoutMs, ChannelSecurity security) {
         this.connectTimeoutMs = connectTimeoutMs;
         ownsLoop = true;
@@ -84,8 +82,8 @@ public final class Session implements AutoCloseable {
     }
 
     /**
-     * Waits for a topic as {@link Metadata#await} does. Metadata leave out a topic that a user may not see, so it is
-     * asked for by name too; a denial ends the wait, with an empty view.
+     * Waits for a topic like {@link Metadata#await}. The metadata omits topics that the user may not see, so this also
+     * requests it by name. An authorization error ends the wait with an empty view.
      */
     public CompletableFuture<Calls.Reply<ClusterView>> awaitTopic(String topic, long timeoutMs, long timeoutMsMax) {
         CompletableFuture<Calls.Reply<ClusterView>> known =
@@ -142,14 +140,14 @@ public final class Session implements AutoCloseable {
             ended.complete(connections.close());
         });
         if (!loop.isInLoop()) {
-            // Late or not: the loop ends now.
+            // The loop stops even if this wait times out.
             awaitEnd(ended.completeOnTimeout(List.of(), CLOSE_MS_MAX, TimeUnit.MILLISECONDS)
                     .join());
         }
         loop.close();
     }
 
-    /** A channel that was about to connect needs the loop to find out that it need not. */
+    /** Waits for the channels to terminate. One that was about to connect still needs the loop for that. */
     private static void awaitEnd(List<ManagedChannel> channels) {
         long deadlineMs = ClientLoop.nowMs() + CLOSE_MS_MAX;
         try {

@@ -9,7 +9,7 @@ import io.lograft.model.Failure;
 import io.lograft.proto.v1.DescribeClusterResponse;
 import java.util.List;
 
-/** The route to whichever broker answers, beginning with the one that did last. Owned by: client loop. */
+/** Routes SDK calls to any broker that responds, starting with the last one that did. Owned by: client loop. */
 final class ToAnyBroker {
     private final Connections connections;
     private final long connectTimeoutMs;
@@ -20,7 +20,7 @@ final class ToAnyBroker {
         this.connectTimeoutMs = connectTimeoutMs;
     }
 
-    /** May be called from any thread. */
+    /** Returns the router for one call. Thread-safe. */
     <Q, R> Route<R> route(Calls.Question<Q, R> question) {
         return new Tour<>(question);
     }
@@ -30,14 +30,14 @@ final class ToAnyBroker {
         return answer instanceof DescribeClusterResponse cluster && cluster.getBrokersCount() == 0;
     }
 
-    /** One call. It pauses only when all brokers have had their turn. */
+    /** Rotates one call through the brokers, and backs off only after all have been tried. */
     private final class Tour<Q, R> implements Route<R> {
         private final Calls.Question<Q, R> question;
         private final long startMs = ClientLoop.nowMs();
 
         private Failure lastCause;
 
-        /** The answer of a starting broker, which counts only if no other broker has one. */
+        /** The response of a starting broker, which is used only if no other broker has one. */
         private R provisional;
 
         private Tour(Calls.Question<Q, R> question) {
@@ -86,14 +86,16 @@ final class ToAnyBroker {
             if (!attempts.rule().repeatsAfter(failure)) {
                 attempts.giveUp(count > 1 ? failure.withSuffix(doubt(attempts, failure)) : failure);
             } else if (isUnreachable && ClientLoop.nowMs() + pauseMs >= startMs + connectTimeoutMs) {
-                // If no broker has ever answered there is probably no cluster, which is to be told soon.
+                // If no broker has ever responded, there is probably no cluster, so fail fast.
                 attempts.giveUp(ofAll(attempts, address, failure));
             } else {
                 attempts.fail(ofAll(attempts, address, failure), pauseMs);
             }
         }
 
-        /** The code stays that of a time-out, as a change that timed out may have been made. */
+        /**
+         * Summarizes all attempts. It keeps the last error code, because a change that timed out may have been applied.
+         */
         private Failure ofAll(Attempts<R> attempts, ServerAddress address, Failure failure) {
             String last = "no broker could answer; the last one asked, " + address + ": ";
             String before = lastCause.code() == failure.code() ? "" : "; before that: " + lastCause;

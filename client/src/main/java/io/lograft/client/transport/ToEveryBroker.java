@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The route of one call to all brokers that can answer. If one fails, all are asked again, because a group may have
- * moved between them meanwhile. Owned by: client loop.
+ * Sends one SDK call to all responsive brokers. If one fails, it retries at all of them, because a group may have moved
+ * between them meanwhile. Owned by: client loop.
  */
 final class ToEveryBroker<Q, R> implements Route<Map<Integer, R>> {
     private final Calls calls;
@@ -33,7 +33,7 @@ final class ToEveryBroker<Q, R> implements Route<Map<Integer, R>> {
             askAll(attempts);
             return;
         }
-        // Where no broker is there at all, this finds out much sooner than metadata would be waited for.
+        // If no broker is running, this fails much sooner than the wait for metadata would.
         calls.anyBroker(question, attempts.leftMs(), first -> {
             if (first.failure() != null && first.failure().code() == ErrorCode.UNAVAILABLE) {
                 attempts.giveUp(first.failure());

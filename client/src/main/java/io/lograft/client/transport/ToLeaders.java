@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The route of one call to the leaders of partitions, with a request for each leader. A later attempt asks only about
- * the partitions that have failed. Owned by: client loop.
+ * Splits one SDK call into a request for each partition leader. A retry includes only the partitions that failed. Owned
+ * by: client loop.
  */
 final class ToLeaders<Q, R, A> implements Route<Map<TopicPartition, A>> {
     /** Brokers take no more in one request. */
@@ -26,11 +26,11 @@ final class ToLeaders<Q, R, A> implements Route<Map<TopicPartition, A>> {
     private static final Failure LEFT_OUT =
             new Failure(ErrorCode.INTERNAL, "the broker's response leaves out a partition");
 
-    /** Which answers the caller needs. */
+    /** Whether the caller accepts partial results. */
     enum Need {
-        /** The first failure that lasts ends the call. A topic that the metadata lack is waited for. */
+        /** The first non-retriable failure ends the call. A topic that is missing from the metadata is waited for. */
         ALL,
-        /** The call goes on while any partition may still succeed. A topic that the metadata lack does not count. */
+        /** The call continues while any partition may still succeed. A missing topic is not waited for. */
         EACH
     }
 
@@ -42,7 +42,7 @@ final class ToLeaders<Q, R, A> implements Route<Map<TopicPartition, A>> {
     private final Map<TopicPartition, Calls.Reply<A>> replies = new HashMap<>();
     private int pending;
 
-    // The last failures of this attempt, by whether another attempt may get over them.
+    // The last retriable and the last non-retriable failure.
     private Failure passing;
     private Failure lasting;
 

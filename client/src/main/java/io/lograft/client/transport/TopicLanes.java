@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * The lanes of one topic, and which of them a record takes: that of its key's hash, or, for records without a key, one
- * partition until it has had a batch's worth or is idle, then another. Immutable but for the topic's deletion, and
- * the partition that keyless records stick to, which threads may change at once without harm.
+ * Holds a producer's {@link PartitionLane} for each partition of a topic, and chooses one for each record by its key's
+ * hash. Keyless records stick to one partition until it has had a batch's worth or is idle. Immutable, except for the
+ * deleted flag and the sticky partition, on which races are harmless.
  */
 public final class TopicLanes {
     private static final long SEQUENCES_TOGETHER = 1_000;
@@ -19,7 +19,7 @@ public final class TopicLanes {
     private final List<PartitionLane> lanes;
     private final Failure stoppedBy;
     private volatile int sticky;
-    /** The topic was seen deleted, which has closed these lanes. A restore brings it back with the same id. */
+    /** True once the topic's deletion has closed these writers. A restore brings the topic back with the same id. */
     private volatile boolean isGone;
 
     TopicLanes(TopicId id, List<PartitionLane> lanes, Failure stoppedBy) {
@@ -29,12 +29,12 @@ public final class TopicLanes {
         this.sticky = ThreadLocalRandom.current().nextInt(lanes.size());
     }
 
-    /** False if the topic needs new lanes, because it was deleted since. */
+    /** Returns false if the topic needs new writers, because it was deleted. */
     boolean serve(TopicId topic) {
         return id.equals(topic) && !isGone;
     }
 
-    /** Takes note if the lane is one of these. */
+    /** Marks the topic as deleted, if this writer is one of its own. */
     TopicLanes afterDeletionAt(PartitionLane lane) {
         int partition = lane.partition().partition();
         if (partition < lanes.size() && lanes.get(partition).equals(lane)) {
@@ -48,8 +48,8 @@ public final class TopicLanes {
     }
 
     /**
-     * Why a producer with a name must write nothing here: the topic was recreated, and records failed in the one
-     * before. Null if that is not so.
+     * Returns the failure that stopped a named producer in the topic's previous incarnation, and still blocks it; null
+     * if there is none.
      */
     public Failure stoppedBy() {
         return stoppedBy;
@@ -67,12 +67,15 @@ public final class TopicLanes {
         return lanes.get(Murmur2.partition(key, lanes.size()));
     }
 
-    /** Where a keyless record of a named producer goes, each time that it is sent; neighbours go to one partition. */
+    /**
+     * Chooses the partition of a named producer's keyless record by its sequence, so that a resend goes to the same
+     * one. Neighbouring sequences share a partition.
+     */
     public PartitionLane laneOfSequence(long namedId, long sequence) {
         return lanes.get(Math.floorMod(namedId + sequence / SEQUENCES_TOGETHER, lanes.size()));
     }
 
-    /** Where keyless records go now. */
+    /** Returns the current partition for keyless records. */
     public PartitionLane sticky() {
         return lanes.get(sticky);
     }

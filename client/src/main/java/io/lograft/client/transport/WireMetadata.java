@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Metadata messages as the core's values. Pure. */
+/** Converts Protobuf metadata updates and leader hints to the SDK core's types. Pure. */
 final class WireMetadata {
     private WireMetadata() {}
 

@@ -4,7 +4,8 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * A stream that is decompressed block by block, each into the same array, which grows to the real size of the blocks.
+ * The input stream of the Snappy and LZ4 codecs. It decompresses one block at a time into a reused array, which grows
+ * only as the blocks require.
  */
 abstract class BlockInput extends InputStream {
     /** The compressed bytes, and where the next block is looked for. */
@@ -23,7 +24,7 @@ abstract class BlockInput extends InputStream {
         this.end = position + size;
     }
 
-    /** Fills {@link #room} from the next block, and answers with how many bytes; -1 at the end. */
+    /** Decompresses the next block into {@link #room}. Returns its size, or -1 at the end. */
     abstract int nextBlock() throws IOException;
 
     /** An array of at least this many bytes, for the next block. */

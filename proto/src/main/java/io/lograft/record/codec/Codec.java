@@ -6,26 +6,31 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 
-/** One way to compress the records of a batch. A codec without levels has level 0 only. Stateless, for any thread. */
+/**
+ * A compression codec for the records of a batch. A codec without levels has only level 0. Stateless and thread-safe.
+ */
 @Immutable
 public interface Codec {
 
-    /** The least level, the fastest. */
+    /** Returns the lowest compression level. */
     default int levelMin() {
         return 0;
     }
 
-    /** The greatest level, the densest. */
+    /** Returns the highest compression level. */
     default int levelMax() {
         return 0;
     }
 
-    /** The level where none is asked for. */
+    /** Returns the default compression level. */
     default int levelDefault() {
         return 0;
     }
 
-    /** Why this process cannot use the codec; empty where it can. The first call loads its native library, if any. */
+    /**
+     * Returns why this process cannot use the codec, or empty if it can. The first call loads its native library, if
+     * any.
+     */
     default Optional<String> whyUnusable() {
         return Optional.empty();
     }

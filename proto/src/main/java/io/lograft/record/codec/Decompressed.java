@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.util.Arrays;
 
 /**
- * All that a stream holds, in memory.
+ * The fully decompressed records of a batch, in a byte array.
  *
  * @param bytes an array with the content at its start
  * @param size of the content
@@ -26,7 +26,7 @@ public record Decompressed(byte[] bytes, int size) {
         return read(stream, Math.max(FIRST_BYTES_MIN, Math.min(4L * packedBytes, FIRST_BYTES_MAX)), bytesMax);
     }
 
-    /** The same for a stream that was measured before, whose array need not grow. */
+    /** Reads a stream of known size into one array, and closes it. */
     public static Decompressed ofSize(InputStream stream, int sizeBytes) throws IOException {
         return read(stream, sizeBytes + 1L, sizeBytes);
     }

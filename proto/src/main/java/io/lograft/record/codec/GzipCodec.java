@@ -9,7 +9,7 @@ import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
-/** RFC 1952. Levels as zlib has them, of which -1 leaves the choice to zlib. */
+/** The gzip codec (RFC 1952) for record batches. It has zlib's levels, where -1 selects zlib's default. */
 public final class GzipCodec implements Codec {
     private static final int BUFFER_BYTES = 8 * 1024;
 

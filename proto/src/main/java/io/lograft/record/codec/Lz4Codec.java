@@ -16,10 +16,11 @@ import net.jpountz.xxhash.XXHash32;
 import net.jpountz.xxhash.XXHashFactory;
 
 /**
- * LZ4 frames of independent blocks. The reader is written out here because the library's own allocates the size that
- * each frame's header claims for its blocks, 4 MiB in 15 bytes, and once more for every frame that follows.
+ * The LZ4 codec for record batches, with frames of independent blocks. It has its own reader, because the library's
+ * allocates whatever block size each frame's header claims: 4 MiB for a frame of 15 bytes.
  *
- * <p>Levels as Kafka has them: 9, the default, is the fast compressor; all others are the dense one at that level.
+ * <p>Levels are as in Kafka: 9, the default, uses the fast compressor, and all others use the high compressor at that
+ * level.
  */
 public final class Lz4Codec implements Codec {
     private static final int LEVEL_MIN = 1;
@@ -81,8 +82,8 @@ public final class Lz4Codec implements Codec {
     }
 
     /**
-     * The same without a look at the checksum of the frame's header: in message format 0 Kafka's clients reckoned it
-     * over the magic number too.
+     * Returns a reader that ignores the frame header's checksum. In message format 0, Kafka's clients wrongly included
+     * the magic number in it.
      */
     public static InputStream readerOfFormat0(byte[] bytes, int position, int size) throws IOException {
         return new Input(bytes, position, size, false);
@@ -205,7 +206,7 @@ public final class Lz4Codec implements Codec {
             }
         }
 
-        /** Passes over this many bytes, and answers with the first of them. */
+        /** Skips this many bytes, and returns the first of them. */
         private byte take(int bytes) throws IOException {
             if (end - at < bytes) {
                 throw new IOException("the frame ends within " + bytes + " bytes that should follow");

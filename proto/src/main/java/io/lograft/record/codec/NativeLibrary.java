@@ -2,13 +2,13 @@ package io.lograft.record.codec;
 
 import java.util.Optional;
 
-/** Loads the native library of a codec, and puts a failure into words. */
+/** Loads the native library of a compression codec, and explains a failure to do so. */
 final class NativeLibrary {
     private NativeLibrary() {}
 
     /**
-     * Why the library cannot be loaded; empty once it is. Only the first attempt of a process learns the cause, so the
-     * codec keeps the answer.
+     * Loads the library, and returns why that failed, or empty on success. Only a process's first attempt sees the
+     * cause, so the codec caches the result.
      *
      * @param firstUse any call that needs the library
      */

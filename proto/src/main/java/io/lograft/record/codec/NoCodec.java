@@ -4,7 +4,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 
-/** Leaves bytes as they are. */
+/** The codec for uncompressed record batches, which leaves bytes unchanged. */
 public final class NoCodec implements Codec {
 
     @Override

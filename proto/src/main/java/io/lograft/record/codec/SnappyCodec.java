@@ -9,10 +9,11 @@ import java.util.Optional;
 import org.xerial.snappy.Snappy;
 
 /**
- * Writes the framing of snappy-java's streams, as Kafka's Java client does: a header of 16 bytes, then blocks, each a
- * size of 4 bytes and a snappy block of at most 32 KiB of plain text. Reads that, and the form that most other clients
- * write (librdkafka and all that stand on it, Sarama): one bare block. Written out here because snappy-java's own
- * reader allocates whatever size a block claims to have. There are no levels.
+ * The Snappy codec for record batches. It has no levels.
+ *
+ * <p>Like Kafka's Java client, it writes snappy-java's stream framing: a 16-byte header, then blocks of at most 32 KiB
+ * uncompressed, each after a 4-byte size. It also reads a single bare block, which most other clients write (Sarama,
+ * librdkafka and its bindings). It has its own reader, because snappy-java's allocates whatever size a block claims.
  */
 public final class SnappyCodec implements Codec {
     private static final byte[] MAGIC = {(byte) 0x82, 'S', 'N', 'A', 'P', 'P', 'Y', 0};
@@ -24,7 +25,7 @@ public final class SnappyCodec implements Codec {
     /** Three bytes copy 64 at most, so a block cannot expand to more than this many times its size. */
     private static final int RATIO_MAX = 22;
 
-    /** No reader takes more from a whole batch, and a bare block is one. */
+    /** The decompression limit of a whole batch, which a bare block is. */
     private static final int PLAIN_BYTES_MAX = 64 << 20;
 
     private static final class Library {

@@ -2,7 +2,7 @@ package io.lograft.record.codec;
 
 import java.io.IOException;
 
-/** Compressed bytes expand to more than a bound, or need more memory than that to be read at all. */
+/** Thrown when decompressing a record batch would exceed a size or memory limit. */
 public final class TooLargeException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -13,9 +13,9 @@ import java.io.InputStream;
 import java.util.Optional;
 
 /**
- * Zstandard frames. A reader keeps the last bytes of a frame, as many as its header claims to need: 128 MiB at most,
- * which is what zstd itself allows by default and what its highest level writes. The memory is taken as it fills, so a
- * frame takes no more than it expands to.
+ * The Zstandard codec for record batches. A reader keeps the window that a frame's header requests, up to 128 MiB,
+ * which is zstd's default limit and what its highest level writes. The memory is used only as it fills, so a frame
+ * takes no more than it expands to.
  */
 public final class ZstdCodec implements Codec {
     private static final int WINDOW_BYTES_MAX = 1 << 27;

@@ -38,9 +38,9 @@ public final class LegacyConverter {
     private LegacyMessage lastMessage;
 
     /**
-     * Makes a converter.
+     * Creates a converter.
      *
-     * @param batchBytes size that a batch of plain messages does not pass, unless by its first record
+     * @param batchBytes the maximum size of a batch of uncompressed messages, unless its first record is larger
      * @param leaderEpoch that the batches get; the old formats have none
      */
     public LegacyConverter(int batchBytes, int leaderEpoch) {
@@ -66,8 +66,8 @@ public final class LegacyConverter {
     }
 
     /**
-     * The same with a bound of one's own. Stops at the first message that is damaged, or of another format: in a log
-     * that was upgraded, batches follow the messages.
+     * Converts the messages with this decompression limit. Stops at the first one that is corrupt or of another format,
+     * because in an upgraded log batches follow the messages.
      *
      * @param plainBytesMax bound on the decompressed size of one set
      */

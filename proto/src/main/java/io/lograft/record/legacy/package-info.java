@@ -1,5 +1,5 @@
 /**
- * From message formats 0 and 1 to record batches.
+ * Converts Kafka's legacy message formats 0 and 1 to record batches.
  *
  * <p>{@link io.lograft.record.legacy.LegacyConverter} turns the messages that {@link io.lograft.record.LegacyCursor}
  * reads into batches of format version 2, as they are in a log. For migrations and for looking at old files; a broker

@@ -31,7 +31,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Finds the ACLs, members of roles, blocks and quotas that would be stored without being enforced. Pure. */
+/**
+ * Validates ACLs, role members, user blocks and quotas. It detects entries that can never match, and so would be stored
+ * but not enforced. Pure.
+ */
 public final class AccessCheck {
     private static final Pattern TOPIC_NAME = Pattern.compile("[a-zA-Z0-9._-]+");
     private static final Pattern BROKER_NAME = Pattern.compile("broker-[0-9]+");
@@ -39,8 +42,8 @@ public final class AccessCheck {
     private AccessCheck() {}
 
     /**
-     * Why a client may not add this entry. An ACL that allows needs only a valid host. If it matches nothing, it admits
-     * no client, and tools for Kafka add such ACLs.
+     * Returns why a client may not add this entry, or empty if it may. An ALLOW ACL needs only a valid host: if it
+     * matches nothing it grants nothing, and Kafka tools do add such ACLs.
      */
     public static Optional<Failure> refusal(AccessEntry entry, int metadataVersion) {
         Optional<String> fault =

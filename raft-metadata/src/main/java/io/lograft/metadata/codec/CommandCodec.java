@@ -20,7 +20,7 @@ import io.lograft.wire.AccessItems;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** {@link MetadataCommand} in the form of the metadata log. Stateless; any thread. */
+/** Converts a {@link MetadataCommand} to and from its protobuf form in the metadata log. Stateless and thread-safe. */
 public final class CommandCodec {
     private CommandCodec() {}
 
@@ -37,7 +37,7 @@ public final class CommandCodec {
         }
     }
 
-    /** The message of the command. */
+    /** Converts the command to its protobuf message. */
     public static StoredCommand toProto(MetadataCommand command) {
         StoredCommand.Builder stored = StoredCommand.newBuilder();
         switch (command) {

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Splits a change that grows with the number of partitions into commands that the metadata log takes. For commands
- * whose parts are decided each by itself, so that it does not matter if only some of them get through. Pure.
+ * Splits a metadata change over many partitions into commands that each fit in one entry of the metadata log. Use it
+ * only where the items are decided independently, because some of the commands may fail while others succeed. Pure.
  */
 public final class CommandParts {
     /** Half the limit of a log entry, so that a command's envelope has room, too. */
@@ -15,7 +15,7 @@ public final class CommandParts {
 
     private CommandParts() {}
 
-    /** The items in their order, in lists whose commands are small enough; a single item is not split any more. */
+    /** Splits the items, in order, into lists whose commands fit the size limit. A single item is never split. */
     public static <T> List<List<T>> of(List<T> items, Function<List<T>, MetadataCommand> command) {
         List<List<T>> parts = new ArrayList<>();
         split(items, command, parts);

@@ -8,7 +8,7 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.StoredCommand;
 
-/** The commands about log directories, in the form of the metadata log. Stateless; any thread. */
+/** Converts the metadata commands about log directories to and from protobuf. Stateless and thread-safe. */
 final class DirectoryCodec {
     private DirectoryCodec() {}
 

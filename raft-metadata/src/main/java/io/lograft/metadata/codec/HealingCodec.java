@@ -22,7 +22,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The commands and the state of healing, in the form of the metadata log. Stateless; any thread. */
+/**
+ * Converts the metadata commands and broker state of healing (automatic replica moves) to and from protobuf. Stateless
+ * and thread-safe.
+ */
 final class HealingCodec {
     private static final String REASON_PREFIX = "STORED_MOVE_REASON_";
 

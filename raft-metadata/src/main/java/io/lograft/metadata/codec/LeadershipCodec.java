@@ -10,7 +10,10 @@ import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.StoredCommand;
 import io.lograft.proto.v1.StoredElection;
 
-/** The commands about leadership, in the form of the metadata log. Stateless; any thread. */
+/**
+ * Converts the metadata commands for leader elections and leadership transfers to and from protobuf. Stateless and
+ * thread-safe.
+ */
 final class LeadershipCodec {
     private LeadershipCodec() {}
 

@@ -35,7 +35,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Mirrors and the links of their topics, in the form of the metadata log. Stateless; any thread. */
+/**
+ * Converts the metadata commands and records about mirrors and mirrored topics to and from protobuf. Stateless and
+ * thread-safe.
+ */
 final class MirrorCodec {
 
     private MirrorCodec() {}

@@ -22,7 +22,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/** The fields that commands and records share, in both directions. */
+/**
+ * Converts the fields that metadata commands and records share, such as ids, addresses and configs, to and from
+ * protobuf.
+ */
 final class ProtoFields {
     private static final int UUID_BYTES = 16;
 
@@ -52,7 +55,7 @@ final class ProtoFields {
         return new UUID(buffer.getLong(), buffer.getLong());
     }
 
-    /** An unassigned directory is stored as nothing. */
+    /** Encodes a directory id. An unassigned directory becomes empty bytes. */
     static ByteString bytes(DirectoryId id) {
         return id.isAssigned() ? bytes(id.value()) : ByteString.EMPTY;
     }
@@ -108,7 +111,7 @@ final class ProtoFields {
         return new BrokerAddress(address.getHost(), address.getPort(), address.getRaft());
     }
 
-    /** In the order of the keys, so that equal configurations have equal bytes. */
+    /** Encodes configs in key order, so that equal configurations have equal bytes. */
     static List<StoredConfig> configs(SortedMap<String, String> configs) {
         List<StoredConfig> stored = new ArrayList<>(configs.size());
         for (Map.Entry<String, String> entry : configs.entrySet()) {

@@ -9,7 +9,7 @@ import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.StoredCommand;
 import io.lograft.proto.v1.StoredRecord;
 
-/** Other replicas of partitions, in the form of the metadata log. Stateless; any thread. */
+/** Converts partition reassignments to and from their protobuf form in the metadata log. Stateless and thread-safe. */
 final class ReassignmentCodec {
     private ReassignmentCodec() {}
 

@@ -16,7 +16,10 @@ import io.lograft.proto.v1.StoredRecord;
 import io.lograft.wire.AccessItems;
 import java.util.Optional;
 
-/** {@link MetadataRecord} in the form of the store and of the controller's stream of changes. Any thread. */
+/**
+ * Converts a {@link MetadataRecord} to and from the protobuf form used by the metadata store and the controller's
+ * stream of changes. Thread-safe.
+ */
 public final class RecordCodec {
     private RecordCodec() {}
 
@@ -33,7 +36,7 @@ public final class RecordCodec {
         }
     }
 
-    /** The message of the record. */
+    /** Converts the record to its protobuf message. */
     public static StoredRecord toProto(MetadataRecord record) {
         StoredRecord.Builder stored = StoredRecord.newBuilder();
         switch (record) {

@@ -13,7 +13,7 @@ import io.lograft.proto.v1.StoredCommand;
 import io.lograft.proto.v1.StoredRecord;
 import java.math.BigInteger;
 
-/** The commands and records about remote storage, in the form of the metadata log. Stateless; any thread. */
+/** Converts the metadata commands and records about remote storage to and from protobuf. Stateless and thread-safe. */
 final class RemoteLogCodec {
     private RemoteLogCodec() {}
 

@@ -5,7 +5,10 @@ import io.lograft.metadata.command.CommandReply;
 import io.lograft.proto.v1.StoredReply;
 import io.lograft.wire.ErrorCodes;
 
-/** {@link CommandReply} in the form in which it goes back to the sender of the command. Any thread. */
+/**
+ * Converts a {@link CommandReply} to and from the protobuf form that is returned to the sender of a metadata command.
+ * Thread-safe.
+ */
 public final class ReplyCodec {
     private ReplyCodec() {}
 
@@ -22,7 +25,7 @@ public final class ReplyCodec {
         }
     }
 
-    /** The message of the reply. */
+    /** Converts the reply to its protobuf message. */
     public static StoredReply toProto(CommandReply reply) {
         StoredReply.Builder stored = StoredReply.newBuilder()
                 .setError(ErrorCodes.toProto(reply.error()))
@@ -49,7 +52,10 @@ public final class ReplyCodec {
         return stored.build();
     }
 
-    /** A result that this version does not know is read as nothing: only commands and records must be understood. */
+    /**
+     * Decodes a reply. An unknown result is read as an empty one, because only commands and records must be fully
+     * understood.
+     */
     public static CommandReply fromProto(StoredReply stored) {
         CommandReply.Result result = switch (stored.getResultCase()) {
             case REGISTERED ->

@@ -7,7 +7,10 @@ import io.lograft.model.BrokerId;
 import io.lograft.proto.v1.StoredCommand;
 import io.lograft.proto.v1.StoredRecord;
 
-/** The steps of a restore and the record of a cluster's origin, in the form of the metadata log. Stateless; any thread. */
+/**
+ * Converts the steps of a restore, and the metadata record of a restored cluster's origin, to and from protobuf.
+ * Stateless and thread-safe.
+ */
 final class RestoreCodec {
     private RestoreCodec() {}
 

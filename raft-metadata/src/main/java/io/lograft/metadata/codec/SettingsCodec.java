@@ -9,7 +9,10 @@ import io.lograft.proto.v1.StoredSettingsKind;
 import io.lograft.proto.v1.StoredSettingsOwner;
 import java.util.TreeSet;
 
-/** Settings of brokers and groups, in the form of the metadata log. Stateless; any thread. */
+/**
+ * Converts the dynamic settings of brokers and groups to and from their protobuf form in the metadata log. Stateless
+ * and thread-safe.
+ */
 final class SettingsCodec {
     private SettingsCodec() {}
 

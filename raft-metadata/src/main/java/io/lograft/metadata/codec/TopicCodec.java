@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** New topics and partitions, in the form of the metadata log. Stateless; any thread. */
+/** Converts the metadata commands that create topics and partitions to and from protobuf. Stateless and thread-safe. */
 final class TopicCodec {
     private TopicCodec() {}
 

@@ -1,8 +1,8 @@
 package io.lograft.metadata.codec;
 
 /**
- * Bytes that are no command, record or reply that this version knows; the message says what they are as far as it can
- * be told. A voter that meets it in the log or the store must stop.
+ * Thrown when bytes are not a metadata command, record or reply that this version knows. The message identifies them as
+ * far as possible. A voter that finds such bytes in its log or store must stop.
  */
 public final class UnknownMetadataException extends RuntimeException {
     private static final long serialVersionUID = 1L;

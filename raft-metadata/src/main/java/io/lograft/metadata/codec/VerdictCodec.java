@@ -8,7 +8,10 @@ import io.lograft.proto.v1.StoredHealthVerdict;
 import io.lograft.proto.v1.StoredJudgeBroker;
 import java.util.List;
 
-/** The verdicts on brokers' health, in the form of the metadata log. Stateless; any thread. */
+/**
+ * Converts the controller's health verdicts on brokers to and from their protobuf form in the metadata log. Stateless
+ * and thread-safe.
+ */
 final class VerdictCodec {
     private VerdictCodec() {}
 

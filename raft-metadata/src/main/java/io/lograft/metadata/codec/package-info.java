@@ -1,8 +1,8 @@
 /**
- * Commands, records and replies as bytes ({@code metadata_log.proto}).
+ * Serializes metadata commands, records and replies as defined in {@code metadata_log.proto}.
  *
- * <p>The bytes are those of the Raft log, of the store and of the controller's stream of changes. Unknown content
- * causes an exception that names it: a voter that skipped a command would hold another state than the others, so it
- * stops instead. Stateless; any thread.
+ * <p>The Raft log, the metadata store and the controller's stream of changes all use this format. Unknown content
+ * causes an exception that names it. A voter that skipped a command would diverge from the others, so it stops instead.
+ * Stateless and thread-safe.
  */
 package io.lograft.metadata.codec;

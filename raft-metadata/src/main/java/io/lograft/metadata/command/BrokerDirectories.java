@@ -4,20 +4,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The log directories of a broker, as it has told them.
+ * The state of a broker's log directories in the cluster metadata, as last reported by the broker.
  *
- * @param usable hold replicas that can be used
- * @param full those of the usable ones that take no records now; their replicas can be read
- * @param offline were usable, and are configured still, but cannot be used now: their replicas may come back. One that
- *     is usable again stays in the list until the broker is let in, so that the broker learns how old it may be
+ * @param usable the directories that are online
+ * @param full the usable directories that currently reject writes; their replicas can still be read
+ * @param offline directories that are still configured but have become unusable, and whose replicas may come back. One
+ *     that is usable again stays in this list until the broker is unfenced, so that the broker can check whether it is
+ *     stale
  */
 public record BrokerDirectories(List<DirectoryId> usable, List<DirectoryId> full, List<Offline> offline) {
 
     /**
-     * A directory that its broker cannot use now.
+     * A log directory that its broker currently cannot use.
      *
-     * @param lastUnfencedEpoch the broker's last registration that was let in while it could; a directory that comes
-     *     back with an older one is an old copy
+     * @param lastUnfencedEpoch the last broker epoch that was unfenced while the directory was usable. A directory that
+     *     returns with an older epoch is a stale copy
      */
     public record Offline(DirectoryId id, long lastUnfencedEpoch) {}
 
@@ -27,17 +28,20 @@ public record BrokerDirectories(List<DirectoryId> usable, List<DirectoryId> full
         offline = List.copyOf(offline);
     }
 
-    /** All of them usable and with room. */
+    /** Returns a state in which all directories are usable and none is full. */
     public static BrokerDirectories of(List<DirectoryId> usable) {
         return new BrokerDirectories(usable, List.of(), List.of());
     }
 
-    /** True where a replica in that directory can be used; one without a directory is wherever the broker puts it. */
+    /**
+     * Returns true if a replica in that directory can be used. An unassigned directory counts as usable, because the
+     * broker chooses one.
+     */
     public boolean isUsable(DirectoryId directory) {
         return !directory.isAssigned() || usable.contains(directory);
     }
 
-    /** True where a replica in that directory takes records. */
+    /** Returns true if a replica in that directory can accept writes. */
     public boolean hasRoom(DirectoryId directory) {
         return directory.isAssigned() ? !full.contains(directory) : full.size() < usable.size() || usable.isEmpty();
     }
@@ -56,7 +60,7 @@ public record BrokerDirectories(List<DirectoryId> usable, List<DirectoryId> full
                 .toList();
     }
 
-    /** The last registration of the broker that was let in while this directory could be used. */
+    /** Returns the last broker epoch that was unfenced while this directory was usable. */
     public long lastUnfencedEpoch(DirectoryId directory, long ofTheBroker) {
         return offline.stream()
                 .filter(known -> known.id().equals(directory))
@@ -66,11 +70,11 @@ public record BrokerDirectories(List<DirectoryId> usable, List<DirectoryId> full
     }
 
     /**
-     * The state after a new process has registered.
+     * Returns the state after a new broker process has registered.
      *
      * @param now the directories that the new process can use
-     * @param isComplete all directories that are configured can be used: a missing one was taken away for good
-     * @param lastUnfencedEpoch of the broker, before
+     * @param isComplete true if all configured directories are usable, so that a missing one was removed permanently
+     * @param lastUnfencedEpoch the broker's last unfenced epoch before this registration
      */
     public BrokerDirectories registered(List<DirectoryId> now, boolean isComplete, long lastUnfencedEpoch) {
         List<Offline> kept = new ArrayList<>();
@@ -97,10 +101,10 @@ public record BrokerDirectories(List<DirectoryId> usable, List<DirectoryId> full
     }
 
     /**
-     * The state after the broker has reported on its directories.
+     * Returns the state after the broker has reported its failed and full directories.
      *
-     * @param failed can be used no more by this process
-     * @param lastUnfencedEpoch of the broker
+     * @param failed the directories that this broker process can no longer use
+     * @param lastUnfencedEpoch the broker's last unfenced epoch
      */
     public BrokerDirectories reported(List<DirectoryId> failed, List<DirectoryId> nowFull, long lastUnfencedEpoch) {
         List<DirectoryId> left =

@@ -2,7 +2,10 @@ package io.lograft.metadata.command;
 
 import io.lograft.model.BrokerId;
 
-/** One registration of a broker: its id, and the epoch (log index) that the registration got. */
+/**
+ * A broker id with its broker epoch, which together identify one registration. The epoch is the registration's index in
+ * the metadata log.
+ */
 public record BrokerRef(BrokerId id, long epoch) implements Comparable<BrokerRef> {
     @Override
     public int compareTo(BrokerRef other) {

@@ -5,14 +5,14 @@ import io.lograft.model.TopicId;
 import java.util.List;
 
 /**
- * The outcome of a command.
+ * The controller's reply to a {@link MetadataCommand}.
  *
- * @param error {@link ErrorCode#NONE} where it was carried out
- * @param message one sentence with the values that matter; empty where there is no error
+ * @param error {@link ErrorCode#NONE} on success
+ * @param message one sentence that explains the error; empty on success
  */
 public record CommandReply(ErrorCode error, String message, Result result) {
 
-    /** Carried out, and there is nothing to tell. */
+    /** A successful reply without a result. */
     public static final CommandReply OK = ok(new Nothing());
 
     public static CommandReply ok(Result result) {
@@ -27,25 +27,28 @@ public record CommandReply(ErrorCode error, String message, Result result) {
         return error == ErrorCode.NONE;
     }
 
-    /** Further values for the sender of the command. */
+    /** The command-specific part of a reply. */
     public sealed interface Result {}
 
-    /** Nothing besides. */
+    /** The empty result. */
     public record Nothing() implements Result {}
 
-    /** Answers RegisterBroker. */
+    /** The result of RegisterBroker. */
     public record Registered(long brokerEpoch) implements Result {}
 
-    /** Answers the commands about one topic: CreateTopic, DeleteTopic, AddPartitions and AlterTopic. */
+    /** The result of a command about one topic: CreateTopic, DeleteTopic, AddPartitions or AlterTopic. */
     public record TopicOutcome(TopicId id, int partitionCount, int replicationFactor) implements Result {}
 
-    /** Answers AllocateProducerIds: the ids {@code first} to {@code first + count - 1}. */
+    /** The result of AllocateProducerIds: the ids {@code first} to {@code first + count - 1}. */
     public record ProducerIdBlock(long first, int count) implements Result {}
 
-    /** Answers ElectPreferredLeaders, FenceBrokers, UnfenceBroker and DrainBroker. */
+    /** The result of ElectPreferredLeaders, FenceBrokers, UnfenceBroker and DrainBroker. */
     public record PartitionsChanged(int count) implements Result {}
 
-    /** Answers AlterIsr, ChangeTopics, HandOverLeadership and ElectLeaders: one reply for each part, in the order of the command. */
+    /**
+     * The result of AlterIsr, ChangeTopics, HandOverLeadership and ElectLeaders: one reply for each item, in the
+     * command's order.
+     */
     public record Parts(List<CommandReply> replies) implements Result {
         public Parts {
             replies = List.copyOf(replies);

@@ -2,5 +2,8 @@ package io.lograft.metadata.command;
 
 import io.lograft.model.PartitionId;
 
-/** A broker's word in which of its log directories a replica of its own is from now on. */
+/**
+ * The log directory that holds a broker's replica of a partition, as the broker reports it to the controller (compare
+ * KIP-858).
+ */
 public record DirectoryAssignment(PartitionId partition, DirectoryId directory) {}

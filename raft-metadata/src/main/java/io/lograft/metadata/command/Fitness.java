@@ -1,6 +1,9 @@
 package io.lograft.metadata.command;
 
-/** How well a replica can serve by the controller's verdicts, the best first. */
+/**
+ * How healthy a replica is, according to the controller's health verdicts on its broker and log directory. Ordered from
+ * best to worst.
+ */
 public enum Fitness {
     HEALTHY,
     /** It was sick, and shows no symptom now. */

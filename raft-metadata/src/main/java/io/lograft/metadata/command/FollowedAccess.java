@@ -5,10 +5,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The ACLs and users that a mirror keeps copying from its source.
+ * The state of a mirror's continuous copying of ACLs and users from its source cluster.
  *
- * @param seen the fingerprints of the source's entries as they were copied last. They tell an entry that the source has
- *     removed from one that this cluster has added
+ * @param seen the fingerprints of the source's entries at the last copy. They distinguish an entry that the source has
+ *     removed from one that was added locally
  */
 public record FollowedAccess(Scope scope, SortedSet<Long> seen) {
     public static final FollowedAccess NONE = new FollowedAccess(Scope.NONE, new TreeSet<>());
@@ -17,7 +17,7 @@ public record FollowedAccess(Scope scope, SortedSet<Long> seen) {
         seen = Collections.unmodifiableSortedSet(new TreeSet<>(seen));
     }
 
-    /** Each includes the ones before it. */
+    /** Which entries are copied. Each scope includes the previous ones. */
     public enum Scope {
         NONE,
         /** All ACLs but those on the cluster. */
@@ -26,7 +26,10 @@ public record FollowedAccess(Scope scope, SortedSet<Long> seen) {
         USERS
     }
 
-    /** The entries that a narrower scope leaves out must not pass for removed, so it starts without fingerprints. */
+    /**
+     * Returns this state with another scope. Narrowing it clears the fingerprints, so that entries outside the new
+     * scope are not mistaken for removed ones.
+     */
     public FollowedAccess in(Scope other) {
         return new FollowedAccess(other, other.compareTo(scope) < 0 ? new TreeSet<>() : seen);
     }

@@ -3,9 +3,9 @@ package io.lograft.metadata.command;
 import io.lograft.model.PartitionId;
 
 /**
- * A leader's wish that another live replica lead one of its partitions.
+ * A partition leader's request that the controller transfer its leadership to another live replica.
  *
- * @param leader the leader, by the registration under which it leads
- * @param leaderEpoch the epoch in which it leads; with any other the request is stale
+ * @param leader the leader's id and broker epoch
+ * @param leaderEpoch the leader's epoch; the request is stale if the partition has another one
  */
 public record HandOverRequest(PartitionId partition, BrokerRef leader, int leaderEpoch) {}

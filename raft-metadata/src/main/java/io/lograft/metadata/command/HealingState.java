@@ -8,12 +8,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What the controller must remember of a broker to heal and balance the cluster. It is in the metadata, so a new
- * controller continues where the last one stopped. Times are milliseconds since 1970.
+ * The per-broker state that the controller needs to heal and balance the cluster. It is stored in the metadata, so a
+ * new controller continues where the last one stopped. Times are milliseconds since 1970.
  *
  * @param maintenanceUntilMs the broker does not count as dead before this time; 0 for no maintenance
- * @param verdicts at most one about the whole broker, and one about each log directory
- * @param standsInFor the broker whose vote healing has given to this one, or is about to give
+ * @param verdicts the health verdicts: at most one for the whole broker, and one for each log directory
+ * @param standsInFor the broker that this one replaces, or is about to replace, as a voter because of healing
  */
 public record HealingState(
         Observed observed,
@@ -30,12 +30,12 @@ public record HealingState(
     }
 
     /**
-     * The part that the controller writes by itself.
+     * The part of the state that the controller observes and writes by itself.
      *
      * @param downSinceMs when the controller first saw the broker fenced; 0 while it is live
-     * @param offlineSinceMs the same for each log directory that is offline
-     * @param isFilling the broker is new, and does not have its share of the replicas yet
-     * @param obstacle why replicas that must leave the broker cannot; empty if nothing is in the way
+     * @param offlineSinceMs when the controller first saw each offline log directory offline
+     * @param isFilling true if the broker is new, and does not have its share of the replicas yet
+     * @param obstacle why replicas that must leave the broker are blocked; empty if they are not
      */
     public record Observed(
             long downSinceMs, Map<DirectoryId, Long> offlineSinceMs, boolean isFilling, String obstacle) {

@@ -4,16 +4,17 @@ import io.lograft.model.Amount;
 import io.lograft.model.BrokerId;
 
 /**
- * The controller's finding that a broker, or one of its log directories, is sick.
+ * The controller's stored diagnosis that a broker, or one of its log directories, is sick: running, but slow or
+ * stalled.
  *
  * @param directory {@link DirectoryId#UNASSIGNED} if the whole broker is sick
  * @param detail the symptom in words, such as "an fsync in log directory /data hangs"
  * @param sinceMs when the verdict was made, in milliseconds since 1970
- * @param probationMs how long the symptom must stay away before the verdict ends
+ * @param probationMs how long the symptom must be absent before the verdict ends
  */
 public record HealthVerdict(
         DirectoryId directory, Kind kind, String detail, Stage stage, long sinceMs, long probationMs) {
-    /** What is wrong. */
+    /** The kind of symptom. */
     public enum Kind {
         HUNG_DISK,
         SLOW_DISK,
@@ -25,15 +26,15 @@ public record HealthVerdict(
         }
     }
 
-    /** What the controller does about it. */
+    /** How the controller acts on the verdict. */
     public enum Stage {
         /** Nothing moves, because {@code health.mode} is {@code advise}. */
         ADVISED,
         /** Nothing moves, because most brokers are no better off. */
         WIDESPREAD,
-        /** Its replicas lead and are in sync only where no better ones can. */
+        /** The affected replicas lead or stay in the ISR only if no healthier replica can. */
         EXCLUDED,
-        /** The same, but the symptom has gone. */
+        /** The symptom has gone, but the replicas are still excluded until the probation ends. */
         PROBATION;
 
         public boolean isEnforced() {

@@ -4,13 +4,13 @@ import io.lograft.model.PartitionId;
 import java.util.List;
 
 /**
- * A leader's wish for another in-sync set of one partition.
+ * A leader's request that the controller change the ISR of one partition, like an entry of Kafka's AlterPartition
+ * request.
  *
- * @param leader the leader, by the registration under which it leads
- * @param partitionEpoch the epoch of the partition's state that the proposal was computed from; with any other the
- *     proposal is stale
- * @param members all members of the set proposed, the leader included, each by the registration that the leader saw;
- *     proposing the present set again is how a leader withdraws an earlier proposal
+ * @param leader the leader's id and broker epoch
+ * @param partitionEpoch the partition epoch that the proposal is based on; it is stale if the partition has another one
+ * @param members the proposed ISR including the leader, with the broker epochs that the leader saw. A leader withdraws
+ *     an earlier proposal by proposing the current ISR
  */
 public record IsrProposal(
         PartitionId partition, BrokerRef leader, int leaderEpoch, int partitionEpoch, List<BrokerRef> members) {

@@ -3,11 +3,11 @@ package io.lograft.metadata.command;
 import io.lograft.model.BrokerId;
 
 /**
- * A replica that left the in-sync or the eligible set of a partition without leader because its broker could not vouch
- * for it. Kept until the next leader starts, which is chosen among these where all of them lost no more than an
- * unflushed tail.
+ * A replica that was removed from the ISR or eligible set of a leaderless partition because it may have lost records.
+ * It is kept in the metadata until the next leader is elected. If all such replicas lost only an unflushed tail, that
+ * leader is chosen among them.
  *
- * @param lastRecordEpoch leader epoch of the last record that it has, -1 for none
- * @param logEndOffset of a log without a record where it starts
+ * @param lastRecordEpoch the leader epoch of its last record, or -1 if it has none
+ * @param logEndOffset its log end offset, which is the start offset if the log is empty
  */
 public record LostMember(BrokerId broker, LostReplica.Cause cause, int lastRecordEpoch, long logEndOffset) {}

@@ -3,10 +3,11 @@ package io.lograft.metadata.command;
 import io.lograft.model.PartitionId;
 
 /**
- * A replica that its broker cannot vouch for when it asks to be unfenced.
+ * A replica that may have lost acknowledged records. Its broker reports it to the controller in the request to be
+ * unfenced.
  *
- * @param lastRecordEpoch leader epoch of the last record that is left, -1 for none
- * @param logEndOffset end of the remaining log; for an empty log where it starts
+ * @param lastRecordEpoch the leader epoch of the last remaining record, or -1 if there is none
+ * @param logEndOffset the end of the remaining log, which is the start offset if the log is empty
  */
 public record LostReplica(PartitionId partition, Cause cause, int lastRecordEpoch, long logEndOffset) {
 
@@ -15,8 +16,8 @@ public record LostReplica(PartitionId partition, Cause cause, int lastRecordEpoc
         /** Missing, damaged, or an old copy of the disk: acknowledged and flushed records may be gone. */
         DISK,
         /**
-         * Only a tail that was written under {@code flush.mode=os} and not flushed may be gone: the machine, or
-         * possibly the machine, stopped uncleanly.
+         * Only an unflushed tail written under {@code flush.mode=os} may be gone, because the machine may have stopped
+         * uncleanly.
          */
         UNFLUSHED_TAIL
     }

@@ -18,11 +18,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 
-/** A wish for a change of the metadata, as it stands in the log. The reply has its outcome. */
+/**
+ * A request to change the cluster metadata, as stored in the Raft log. Each voter turns it into {@link MetadataRecord}s
+ * and a {@link CommandReply}.
+ */
 public sealed interface MetadataCommand {
 
     /**
-     * The {@link MetadataVersion} from which on all voters know this command; the controller takes none that is later.
+     * Returns the first {@link MetadataVersion} that supports this command. The controller rejects the command while
+     * the cluster's version is lower.
      */
     default int neededVersion() {
         return MetadataVersion.FIRST;
@@ -31,10 +35,10 @@ public sealed interface MetadataCommand {
     /** Changes nothing; its reply shows that everything before it is committed. */
     record NoOp() implements MetadataCommand {}
 
-    /** Makes an empty quorum a cluster; sent by the first controller. Refused once the cluster has an id. */
+    /** Initializes a new cluster with its id. The first controller sends it. Refused once the cluster has an id. */
     record FormCluster(String clusterId, int metadataVersion) implements MetadataCommand {}
 
-    /** The cluster goes on with a later {@link MetadataVersion}; never back to an earlier one. */
+    /** Raises the cluster's {@link MetadataVersion}, which can never be lowered. */
     record RaiseMetadataVersion(int version, boolean isNewCluster) implements MetadataCommand {
         /** An operator's upgrade. */
         public RaiseMetadataVersion(int version) {
@@ -50,9 +54,7 @@ public sealed interface MetadataCommand {
         }
     }
 
-    /**
-     * Where clients that speak Kafka's protocol reach a broker: an address for each of its listeners, in their order.
-     */
+    /** Stores a broker's advertised Kafka addresses, one for each of its listeners, in order. */
     record AnnounceKafkaAddresses(BrokerRef broker, List<BrokerAddress> addresses) implements MetadataCommand {
         public AnnounceKafkaAddresses {
             addresses = List.copyOf(addresses);
@@ -65,15 +67,15 @@ public sealed interface MetadataCommand {
     }
 
     /**
-     * A broker process announces itself, and gets a new broker epoch; it is fenced until {@link UnfenceBroker}.
+     * Registers a broker process and gives it a new broker epoch. The broker stays fenced until {@link UnfenceBroker}.
      *
-     * @param incarnation random id of the process
-     * @param clusterId the cluster id in the broker's directories; empty where they are new
-     * @param directories log directories that are usable
-     * @param isComplete whether these are all that are configured: one that was there before and is missing was taken
-     *     away for good, and its replicas are refilled elsewhere. Otherwise it may come back
-     * @param replaceLive whether the controller knows that the process that holds the id is gone: without it a
-     *     registration of an id that another unfenced process has is refused
+     * @param incarnation the random id of the process
+     * @param clusterId the cluster id in the broker's directories; empty if they are new
+     * @param directories the usable log directories
+     * @param isComplete true if these are all configured directories. A missing one was then removed permanently, and
+     *     its replicas are refilled elsewhere. Otherwise it may come back
+     * @param replaceLive true if the controller knows that the previous process with this id is gone. Otherwise the
+     *     registration is refused while that process is unfenced
      */
     record RegisterBroker(
             BrokerId id,
@@ -88,7 +90,7 @@ public sealed interface MetadataCommand {
             directories = directories.stream().sorted().distinct().toList();
         }
 
-        /** With all its directories. */
+        /** Registers a broker whose configured directories are all usable. */
         public RegisterBroker(
                 BrokerId id,
                 UUID incarnation,
@@ -101,8 +103,8 @@ public sealed interface MetadataCommand {
     }
 
     /**
-     * A registered broker has recovered its logs and asks to take part. The replicas named leave the in-sync and the
-     * eligible sets in the same change.
+     * Unfences a registered broker that has recovered its logs. Its lost replicas leave the ISRs and eligible sets in
+     * the same change.
      */
     record UnfenceBroker(BrokerRef broker, List<LostReplica> lost) implements MetadataCommand {
         public UnfenceBroker {
@@ -111,10 +113,10 @@ public sealed interface MetadataCommand {
     }
 
     /**
-     * A registered broker tells how its log directories are.
+     * Reports the state of a registered broker's log directories.
      *
-     * @param failed can be used no more until its process is another one
-     * @param full take no records now
+     * @param failed the directories that are unusable until the broker restarts
+     * @param full the directories that currently reject writes
      */
     record ReportDirectories(BrokerRef broker, List<DirectoryId> failed, List<DirectoryId> full)
             implements MetadataCommand {
@@ -124,7 +126,7 @@ public sealed interface MetadataCommand {
         }
     }
 
-    /** A broker tells in which directories its replicas are from now on; each is decided by itself, in this order. */
+    /** Records which log directories hold a broker's replicas. The assignments are decided independently, in order. */
     record AssignDirectories(BrokerRef broker, List<DirectoryAssignment> assignments) implements MetadataCommand {
         public AssignDirectories {
             assignments = List.copyOf(assignments);
@@ -139,19 +141,19 @@ public sealed interface MetadataCommand {
     }
 
     /**
-     * Moves leadership away from a broker, and lets it into no in-sync set any more until it registers again.
+     * Moves all leaderships away from a broker, and keeps it out of ISRs until it registers again.
      *
-     * @param onlyIfSafe refuse where a partition would be left without a leader or below its minimum. A broker that
-     *     stops asks without, as it stops in any case; an operator asks with
+     * @param onlyIfSafe refuse if a partition would be left without a leader or below its minimum ISR. True for an
+     *     operator's request, and false for a broker that is shutting down anyway
      */
     record DrainBroker(BrokerRef broker, boolean onlyIfSafe) implements MetadataCommand {
-        /** For a broker that stops. */
+        /** Drains a broker unconditionally, for its shutdown. */
         public DrainBroker(BrokerRef broker) {
             this(broker, false);
         }
     }
 
-    /** Lets a drained broker take part again. */
+    /** Lets a drained broker lead partitions and join ISRs again. */
     record UndrainBroker(BrokerRef broker) implements MetadataCommand {
         @Override
         public int neededVersion() {
@@ -160,13 +162,14 @@ public sealed interface MetadataCommand {
     }
 
     /**
-     * Makes a topic.
+     * Creates a topic.
      *
-     * @param id random, made by the broker that was asked
-     * @param partitionCount 0: as in the defaults
-     * @param replicationFactor 0: as in the defaults, or the number of live brokers where that is less
-     * @param placementSeed random; turns the placement, so that topics do not all start at the same broker
-     * @param validateOnly answer as if the topic were made, but change nothing
+     * @param id a random id, generated by the broker that received the request
+     * @param partitionCount 0 for the default
+     * @param replicationFactor 0 for the default, capped at the number of live brokers
+     * @param placementSeed a random value that rotates the placement, so that topics do not all start at the same
+     *     broker
+     * @param validateOnly reply as if the topic were created, but change nothing
      */
     record CreateTopic(
             TopicId id,
@@ -184,7 +187,7 @@ public sealed interface MetadataCommand {
         }
     }
 
-    /** Removes a topic; where an id is given, only the topic that has both. */
+    /** Deletes a topic. If an id is given, both name and id must match. */
     record DeleteTopic(String name, Optional<TopicId> id) implements MetadataCommand {}
 
     /**
@@ -204,7 +207,7 @@ public sealed interface MetadataCommand {
         }
     }
 
-    /** Begins to give topics the replicas that they did not get as brokers were down when they were made. */
+    /** Starts adding replicas to topics that were created with too few because brokers were down. */
     record AddMissingReplicas() implements MetadataCommand {
         @Override
         public int neededVersion() {
@@ -213,10 +216,10 @@ public sealed interface MetadataCommand {
     }
 
     /**
-     * Makes a topic whose replicas are on brokers that the client chose.
+     * Creates a topic with a manual replica assignment.
      *
-     * @param topic with 0 for both counts, which follow from the replicas
-     * @param replicas of each partition, the preferred leader first
+     * @param topic has 0 for both counts, which follow from the assignment
+     * @param replicas the replicas of each partition, with the preferred leader first
      */
     record PlaceTopic(CreateTopic topic, List<List<BrokerId>> replicas) implements MetadataCommand {
         public PlaceTopic {
@@ -229,7 +232,7 @@ public sealed interface MetadataCommand {
         }
     }
 
-    /** The same for partitions that are added to a topic; {@code replicas} of these only. */
+    /** Adds partitions with a manual replica assignment. {@code replicas} covers only the new partitions. */
     record PlacePartitions(AddPartitions partitions, List<List<BrokerId>> replicas) implements MetadataCommand {
         public PlacePartitions {
             replicas = replicas.stream().map(List::copyOf).toList();
@@ -245,8 +248,8 @@ public sealed interface MetadataCommand {
      * Changes settings of a topic.
      *
      * @param set new values by key
-     * @param remove keys whose settings are taken away
-     * @param validateOnly answer as if they were changed, but change nothing
+     * @param remove the keys to remove
+     * @param validateOnly reply as if they were changed, but change nothing
      */
     record AlterTopic(String name, SortedMap<String, String> set, SortedSet<String> remove, boolean validateOnly)
             implements MetadataCommand {
@@ -279,8 +282,8 @@ public sealed interface MetadataCommand {
      * Changes settings of brokers or of a group, as {@link AlterTopic} does for a topic.
      *
      * @param set new values by key
-     * @param remove keys whose settings are taken away
-     * @param validateOnly answer as if they were changed, but change nothing
+     * @param remove the keys to remove
+     * @param validateOnly reply as if they were changed, but change nothing
      */
     record AlterSettings(
             SettingsOwner owner, SortedMap<String, String> set, SortedSet<String> remove, boolean validateOnly)
@@ -316,7 +319,7 @@ public sealed interface MetadataCommand {
         }
     }
 
-    /** Removes entries about access by their keys, then puts others; all or nothing. */
+    /** Atomically removes some access entries (such as ACLs, passwords and quotas) by key, and then stores others. */
     record AlterAccess(List<AccessEntry> put, List<AccessEntry> remove) implements MetadataCommand {
         public AlterAccess {
             put = List.copyOf(put);
@@ -348,7 +351,10 @@ public sealed interface MetadataCommand {
         }
     }
 
-    /** A leader moves its partition's pointer into remote storage to the next generation. May be repeated. */
+    /**
+     * Commits an upload by advancing the partition's manifest pointer to the next generation. Sent by the leader.
+     * Idempotent.
+     */
     record CommitRemoteLog(BrokerRef leader, int leaderEpoch, MetadataRecord.RemoteLogRecord log)
             implements MetadataCommand {
         @Override
@@ -357,7 +363,7 @@ public sealed interface MetadataCommand {
         }
     }
 
-    /** The leader of a sealed partition has uploaded its whole log. May be repeated. */
+    /** Confirms that the leader of a sealed partition has uploaded its whole log. Idempotent. */
     record ConfirmTail(BrokerRef leader, int leaderEpoch, PartitionId partition) implements MetadataCommand {
         @Override
         public int neededVersion() {
@@ -416,8 +422,7 @@ public sealed interface MetadataCommand {
     record ElectPreferredLeaders(int partitionsMax) implements MetadataCommand {}
 
     /**
-     * Leaders ask that others lead in their place; each request is decided by itself, in the order of the list. The
-     * request says why only to people.
+     * Transfers leaderships at the request of the current leaders. The requests are decided independently, in order.
      */
     record HandOverLeadership(List<HandOverRequest> requests) implements MetadataCommand {
         public HandOverLeadership {
@@ -426,10 +431,10 @@ public sealed interface MetadataCommand {
     }
 
     /**
-     * Gives partitions other replicas; each target is decided by itself, in the order of the list.
+     * Starts, changes or cancels partition reassignments. The targets are decided independently, in order.
      *
      * @param throttleBytesPerSecond see {@link Reassignment}
-     * @param validateOnly answer as if they were given, but change nothing
+     * @param validateOnly reply as if they were applied, but change nothing
      */
     record ReassignPartitions(List<PartitionTarget> targets, long throttleBytesPerSecond, boolean validateOnly)
             implements MetadataCommand {
@@ -470,7 +475,7 @@ public sealed interface MetadataCommand {
     /** Announces a broker's maintenance until that time, or ends it with 0. */
     record SetMaintenance(BrokerId broker, long untilMs) implements OfHealing {}
 
-    /** Stores whose vote a broker holds, so that any controller can give it back. */
+    /** Records which voter a broker stands in for, so that any later controller can give the vote back. */
     record SetStandIn(BrokerId broker, Optional<BrokerId> standsInFor) implements OfHealing {
         @Override
         public int neededVersion() {
@@ -478,7 +483,7 @@ public sealed interface MetadataCommand {
         }
     }
 
-    /** Orders that a broker leaves the cluster. An empty order takes that back. */
+    /** Starts removing a broker from the cluster. An empty order cancels the removal. */
     record RetireBroker(BrokerId broker, Optional<Retirement> order) implements OfHealing {}
 
     /** Replaces the verdicts on a broker's health, and moves all leaderships and ISRs accordingly in the same step. */

@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * A change of the metadata: the complete new state of one entity, or its removal. An image is the list of its records;
- * in the order of their keys they can be applied to an empty image.
+ * One change of the cluster metadata: the complete new state of an entity, such as a broker or a partition, or its
+ * removal. Applying the current records in key order to an empty image rebuilds the state.
  */
 public sealed interface MetadataRecord {
 
@@ -28,9 +28,9 @@ public sealed interface MetadataRecord {
      */
     String key();
 
-    /** A record that takes an entity away. */
+    /** A record that removes an entity. */
     sealed interface Removal extends MetadataRecord {
-        /** Keys of everything that is no more. */
+        /** Returns the keys of all records that this removal deletes. */
         List<String> removedKeys();
     }
 
@@ -58,13 +58,14 @@ public sealed interface MetadataRecord {
     /**
      * A broker's registration.
      *
-     * @param epoch log index of the registration
-     * @param incarnation random id of the process
-     * @param fenced leads nothing and is in no in-sync set that has a live member
-     * @param draining stops in an orderly way; stays set after it is fenced, until it registers again
-     * @param lastUnfencedEpoch the greatest of its epochs that was ever unfenced, -1 for none; a directory that is
-     *     older holds an old copy
-     * @param kafkaAddresses one for each of its listeners for Kafka's protocol, in their order
+     * @param epoch the log index of the registration
+     * @param incarnation the random id of the process
+     * @param fenced true if it leads nothing, and is in no ISR that has a live member
+     * @param draining true once it is drained, as in a controlled shutdown. It stays set after fencing, until the
+     *     broker registers again
+     * @param lastUnfencedEpoch its highest epoch that was ever unfenced, or -1. A directory with an older epoch is a
+     *     stale copy
+     * @param kafkaAddresses one address for each of its Kafka listeners, in order
      */
     record BrokerRecord(
             BrokerId id,
@@ -82,7 +83,7 @@ public sealed interface MetadataRecord {
             kafkaAddresses = List.copyOf(kafkaAddresses);
         }
 
-        /** A broker of which the controller has nothing to remember. */
+        /** Creates a registration without healing state. */
         public BrokerRecord(
                 BrokerId id,
                 long epoch,
@@ -106,7 +107,7 @@ public sealed interface MetadataRecord {
                     HealingState.NONE);
         }
 
-        /** A broker that has not told of such listeners. */
+        /** Creates a registration without Kafka listeners or healing state. */
         public BrokerRecord(
                 BrokerId id,
                 long epoch,
@@ -125,7 +126,7 @@ public sealed interface MetadataRecord {
         }
     }
 
-    /** A broker is no part of the cluster any more. */
+    /** Removes a broker's registration. */
     record RemoveBrokerRecord(BrokerId id) implements Removal {
         @Override
         public String key() {
@@ -150,7 +151,7 @@ public sealed interface MetadataRecord {
         }
     }
 
-    /** Nothing is set any more. */
+    /** Removes all dynamic settings of an owner. */
     record RemoveSettingsRecord(SettingsOwner owner) implements Removal {
         @Override
         public String key() {
@@ -163,7 +164,10 @@ public sealed interface MetadataRecord {
         }
     }
 
-    /** A topic without its partitions; the minimum and the flush mode are its own, whatever the brokers default to. */
+    /**
+     * A topic without its partitions. It stores its own minimum ISR and flush mode, independent of the brokers'
+     * defaults.
+     */
     record TopicRecord(
             TopicId id,
             String name,
@@ -187,7 +191,7 @@ public sealed interface MetadataRecord {
             this(id, name, minInsyncReplicas, flushMode, configs, internal, growth, 0, 0);
         }
 
-        /** A topic that has not grown either. */
+        /** Creates the record of a topic that was never restored and has no {@link TopicGrowth}. */
         public TopicRecord(
                 TopicId id,
                 String name,
@@ -247,7 +251,7 @@ public sealed interface MetadataRecord {
             Optional<Reassignment> reassignment,
             boolean isPinned)
             implements MetadataRecord {
-        /** In place of a leader's id: there is none. */
+        /** The leader id of a partition without a leader. */
         public static final int NO_LEADER = -1;
 
         public PartitionRecord {
@@ -304,7 +308,7 @@ public sealed interface MetadataRecord {
         }
     }
 
-    /** A topic and all its partitions are gone. */
+    /** Removes a topic and all its partitions. */
     record RemoveTopicRecord(TopicId id, int partitionCount) implements Removal {
         @Override
         public String key() {
@@ -322,7 +326,7 @@ public sealed interface MetadataRecord {
         }
     }
 
-    /** A rule, a password, a member of a role, a block or a quota. */
+    /** An access entry: an ACL, a password, a role member, a user block or a quota. */
     record AccessRecord(AccessEntry entry) implements MetadataRecord {
         @Override
         public String key() {
@@ -330,7 +334,7 @@ public sealed interface MetadataRecord {
         }
     }
 
-    /** Such an entry is no more. */
+    /** Removes an access entry. */
     record RemoveAccessRecord(AccessEntry entry) implements Removal {
         @Override
         public String key() {
@@ -354,7 +358,7 @@ public sealed interface MetadataRecord {
         }
     }
 
-    /** A mirror is deleted. */
+    /** Removes a mirror and its progress. */
     record RemoveMirrorRecord(String name) implements MirroringRecord, Removal {
         @Override
         public String key() {
@@ -375,7 +379,7 @@ public sealed interface MetadataRecord {
         }
     }
 
-    /** The link of a topic. */
+    /** The link from a mirrored topic to its source topic. */
     record LinkRecord(TopicLink link) implements MirroringRecord {
         @Override
         public String key() {
@@ -383,7 +387,7 @@ public sealed interface MetadataRecord {
         }
     }
 
-    /** A topic with a link is deleted. */
+    /** Removes the link of a deleted topic. */
     record RemoveLinkRecord(TopicId topic) implements MirroringRecord, Removal {
         @Override
         public String key() {
@@ -449,7 +453,7 @@ public sealed interface MetadataRecord {
             int nextEpoch,
             BigInteger uploadedTails)
             implements MetadataRecord {
-        /** No partition is known to have uploaded all its records. */
+        /** Creates a record in which no partition is known to be fully uploaded. */
         public DeletedTopicRecord(
                 TopicRecord topic,
                 int partitionCount,
@@ -480,8 +484,8 @@ public sealed interface MetadataRecord {
         }
 
         /**
-         * For metadata that may be out of date. The topic may have been restored and written to since, so its delay begins
-         * again, and its tails count as not uploaded.
+         * Returns a copy for use in metadata that may be out of date. The topic may have been restored and written to
+         * since, so its purge delay restarts, and its tails count as not uploaded.
          */
         public DeletedTopicRecord undated(int epochMin) {
             return new DeletedTopicRecord(
@@ -504,9 +508,9 @@ public sealed interface MetadataRecord {
     }
 
     /**
-     * A deleted topic needs no more care.
+     * Stops tracking a deleted topic.
      *
-     * @param partitionCount of the partitions whose {@link RemoteLogRecord}s go with it; 0 keeps them all
+     * @param partitionCount how many partitions' {@link RemoteLogRecord}s are removed too; 0 keeps them all
      */
     record RemoveDeletedTopicRecord(TopicId id, int partitionCount) implements Removal {
         @Override
@@ -555,7 +559,7 @@ public sealed interface MetadataRecord {
         return "broker/" + padded(id.value(), 10);
     }
 
-    /** Groups have names of any characters, keys have not. */
+    /** Hex-encodes the name, because a group id may contain any character but keys are ASCII. */
     private static String settingsKey(SettingsOwner owner) {
         return "settings/" + owner.kind() + "/"
                 + HexFormat.of().formatHex(owner.name().getBytes(StandardCharsets.UTF_8));
@@ -569,7 +573,7 @@ public sealed interface MetadataRecord {
         return topicKey(id.topic()) + "/" + padded(id.partition(), 8);
     }
 
-    /** With leading zeros, so that keys sort as their numbers do. */
+    /** Pads with leading zeros, so that keys sort numerically. */
     private static String padded(int number, int digitsMin) {
         String digits = Integer.toString(number);
         return "0".repeat(Math.max(0, digitsMin - digits.length())) + digits;

@@ -3,10 +3,11 @@ package io.lograft.metadata.command;
 import java.util.List;
 
 /**
- * What a mirror copies, and from where. It holds no secret: those stay in a file on each broker.
+ * The definition of a mirror, which continuously copies topics and group offsets from another cluster. It holds no
+ * secrets: those stay in a file on each broker.
  *
- * @param throttleBytesPerSecond the most that each broker fetches; 0 for no limit
- * @param keepsRecords true if the topics have a retention of their own, and do not follow the source's log start
+ * @param throttleBytesPerSecond the maximum fetch rate of each broker; 0 for no limit
+ * @param keepsRecords true if the topics have their own retention, and do not follow the source's log start
  */
 public record Mirror(
         String name,

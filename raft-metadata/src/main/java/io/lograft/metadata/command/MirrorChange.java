@@ -6,7 +6,9 @@ import io.lograft.model.TopicId;
 import java.util.List;
 import java.util.SortedMap;
 
-/** The content of {@link MetadataCommand.AlterMirror}. Each change can be repeated without harm. */
+/**
+ * A change to a mirror or one of its topics, carried by {@link MetadataCommand.AlterMirror}. Each change is idempotent.
+ */
 public sealed interface MirrorChange {
 
     /** Creates a mirror, without topics yet. */
@@ -37,7 +39,7 @@ public sealed interface MirrorChange {
     /** A leader has found that its partition cannot be copied any further. */
     record Fail(PartitionId partition, String reason) implements MirrorChange {}
 
-    /** A leader has passed over offsets that the source no longer has. */
+    /** Records that a leader skipped offsets that the source no longer has. */
     record Skip(PartitionId partition, TopicLink.Gap gap) implements MirrorChange {}
 
     /** A change of a {@link MirrorProgress}, which needs {@link Feature#MIRROR_PROGRESS}. */
@@ -76,7 +78,7 @@ public sealed interface MirrorChange {
     /** A change that needs {@link Feature#STANDBY_MIRRORS}. */
     sealed interface OfStandby extends MirrorChange {}
 
-    /** 0 removes the limit. */
+    /** Sets a mirror's throttle. 0 removes the limit. */
     record SetThrottle(String mirror, long bytesPerSecond) implements OfStandby {}
 
     /** Chooses which ACLs and users are copied from now on. Those that were copied stay. */

@@ -17,14 +17,14 @@ import java.util.TreeSet;
  */
 public record MirrorProgress(
         String mirror, Optional<Attempt> attempt, SortedMap<String, List<String>> groupsAtRisk, FollowedAccess access) {
-    /** The id of no attempt. */
+    /** The attempt id that means "none". */
     public static final long NO_ATTEMPT = 0;
 
     public MirrorProgress {
         groupsAtRisk = Collections.unmodifiableSortedMap(new TreeMap<>(groupsAtRisk));
     }
 
-    /** An attempt only moves forward through these. A failover begins at {@code STOPPING}. */
+    /** The steps of an attempt, which only moves forward. A failover begins at {@code STOPPING}. */
     public enum Step {
         CATCHING_UP,
         FREEZING,

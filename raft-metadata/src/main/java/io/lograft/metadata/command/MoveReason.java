@@ -1,6 +1,9 @@
 package io.lograft.metadata.command;
 
-/** Why a partition moves. The controller looks after every move but an operator's. */
+/**
+ * The reason for a partition reassignment. The controller supervises all reassignments except those that an operator
+ * started.
+ */
 public enum MoveReason {
     OPERATOR("an operator asked for it"),
     DEAD_BROKER("a broker is dead"),

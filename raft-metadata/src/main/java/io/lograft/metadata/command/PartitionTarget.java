@@ -5,9 +5,9 @@ import io.lograft.model.PartitionId;
 import java.util.List;
 
 /**
- * Which replicas a partition is to have.
+ * The target replicas of one partition in a reassignment request.
  *
- * @param replicas in assignment order; empty: those from before the reassignment that is under way
+ * @param replicas in assignment order; empty to cancel the ongoing reassignment and return to the original replicas
  */
 public record PartitionTarget(PartitionId partition, List<BrokerId> replicas) {
     public PartitionTarget {

@@ -4,17 +4,17 @@ import io.lograft.model.BrokerId;
 import java.util.List;
 
 /**
- * The replicas of a partition are on their way to others. Until all of the target are in sync, the partition has both:
- * those from before, in their order, and then those that are added.
+ * An ongoing partition reassignment. Until all target replicas are in sync, the partition has its original replicas, in
+ * their order, followed by the added ones.
  *
- * @param target the replicas that it is to have, in their assignment order
- * @param added those of the target that it did not have before
- * @param throttleBytesPerSecond the most that a leader sends in all to added replicas that catch up; 0 leaves it to the
- *     brokers' own rate for copies
+ * @param target the final replicas, in assignment order
+ * @param added the target replicas that are new
+ * @param throttleBytesPerSecond the maximum total rate at which a leader sends to added replicas that are catching up;
+ *     0 uses the brokers' own copy rate
  */
 public record Reassignment(
         List<BrokerId> target, List<BrokerId> added, long throttleBytesPerSecond, MoveReason reason) {
-    /** An operator's, as every reassignment is below metadata version 6. */
+    /** Creates an operator's reassignment, which is the only kind below metadata version 6. */
     public Reassignment(List<BrokerId> target, List<BrokerId> added, long throttleBytesPerSecond) {
         this(target, added, throttleBytesPerSecond, MoveReason.OPERATOR);
     }

@@ -31,7 +31,9 @@ public record RemoteExtent(
         epochs = List.copyOf(epochs);
     }
 
-    /** Of a tiered partition whose uploaded records have all expired, and which starts at an offset. */
+    /**
+     * Returns the extent of a tiered partition that starts at this offset, and whose uploaded records have all expired.
+     */
     public static RemoteExtent emptyAt(long offset) {
         return new RemoteExtent(false, offset, offset, 0, -1, 0, List.of());
     }

@@ -2,7 +2,7 @@ package io.lograft.metadata.command;
 
 import io.lograft.model.BrokerId;
 
-/** A replica's place: the broker, and the log directory there ({@link DirectoryId#UNASSIGNED} where not known). */
+/** The location of one replica: its broker and log directory ({@link DirectoryId#UNASSIGNED} if unknown). */
 public record ReplicaAssignment(BrokerId broker, DirectoryId directory) {
     @Override
     public String toString() {

@@ -8,8 +8,8 @@ import io.lograft.model.TopicId;
 import java.util.List;
 
 /**
- * A step of a restore. Each may be repeated. {@link Undelete} and {@link AdoptReplicas} stand alone, and the others
- * restore a cluster in the order of this file.
+ * One idempotent metadata change in the restore of a topic or a cluster. {@link Undelete} and {@link AdoptReplicas} are
+ * used on their own. The others restore a cluster from remote storage, in the order in which they are declared.
  */
 public sealed interface RestoreStep {
     /**
@@ -45,7 +45,10 @@ public sealed interface RestoreStep {
     /** Ends the restore. A later one may still take over the source's objects. */
     record Finish(OriginRecord origin) implements RestoreStep {}
 
-    /** A broker has found these logs where restored metadata do not place them. Needs metadata version 7. */
+    /**
+     * Adopts logs that a broker has on disk, although the restored metadata do not assign them there. Needs metadata
+     * version 7.
+     */
     record AdoptReplicas(BrokerId broker, DirectoryId directory, List<LostReplica> logs) implements RestoreStep {
         public AdoptReplicas {
             logs = List.copyOf(logs);

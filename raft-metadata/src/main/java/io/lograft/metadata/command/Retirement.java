@@ -4,10 +4,11 @@ import io.lograft.model.BrokerId;
 import java.util.Optional;
 
 /**
- * An operator's order to take a broker out of the cluster.
+ * An operator's stored request to decommission or replace a broker.
  *
- * @param successor the broker that gets its replicas and its vote; empty to spread the replicas, and to leave the vote
- * @param forgets whether the cluster forgets the broker once it is stopped and has neither replicas nor a vote
+ * @param successor the broker that takes over its replicas and its vote; empty to spread the replicas and leave the
+ *     voters unchanged
+ * @param forgets true to unregister the broker once it is stopped and has neither replicas nor a vote
  * @param throttleBytesPerSecond see {@link Reassignment}
  */
 public record Retirement(Optional<BrokerId> successor, boolean forgets, long throttleBytesPerSecond) {

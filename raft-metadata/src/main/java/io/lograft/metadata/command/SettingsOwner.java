@@ -4,12 +4,13 @@ import io.lograft.model.BrokerId;
 import java.util.Comparator;
 
 /**
- * The owner of settings that are changed while brokers run. A topic's settings are stored with the topic.
+ * The entity that dynamic settings apply to: all brokers, one broker or one group, like Kafka's {@code ConfigResource}.
+ * A topic's settings are stored with the topic instead.
  *
  * @param name a broker id or a group id; empty for all brokers
  */
 public record SettingsOwner(Kind kind, String name) implements Comparable<SettingsOwner> {
-    /** Holds for each broker that has no setting of its own. */
+    /** The owner of the cluster-wide defaults, which apply unless a broker has its own value. */
     public static final SettingsOwner ALL_BROKERS = new SettingsOwner(Kind.ALL_BROKERS, "");
 
     private static final Comparator<SettingsOwner> ORDER =

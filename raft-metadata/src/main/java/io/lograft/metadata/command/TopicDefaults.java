@@ -3,10 +3,10 @@ package io.lograft.metadata.command;
 import io.lograft.model.FlushMode;
 
 /**
- * The values that a new topic gets where the request leaves them open; from the configuration of the broker that was
- * asked.
+ * The values that a new topic gets if the request does not specify them. They come from the configuration of the broker
+ * that received the request.
  *
- * @param replicationFactor lowered to the number of live brokers where those are fewer
+ * @param replicationFactor capped at the number of live brokers
  */
 public record TopicDefaults(int partitionCount, int replicationFactor, int minInsyncReplicas, FlushMode flushMode) {
     /** The defaults that a configuration without these keys has. */

@@ -9,20 +9,22 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
- * How a topic has grown, and still has to.
+ * Extra metadata about a topic's history: replicas that it still lacks, when partitions were added, skipped offset
+ * ranges, and renames.
  *
- * @param wantedReplicaCount of a topic that was made while brokers were down; 0 once it has as many
- * @param partitionsAddedMs when partitions were added, by the first number of each addition
- * @param offsetGaps by the partition's number. Partitions that were added after the last gap are left out
+ * @param wantedReplicaCount the intended replication factor of a topic that was created while brokers were down; 0 once
+ *     it is reached
+ * @param partitionsAddedMs when partitions were added, by the first partition number of each addition
+ * @param offsetGaps the skipped offsets, by partition number. Partitions that were added after the last gap are omitted
  * @param renamedEpochs each partition's first leader epoch after the last restore under another name. Partitions that
- *     were added later are left out
+ *     were added later are omitted
  */
 public record TopicGrowth(
         int wantedReplicaCount,
         SortedMap<Integer, Long> partitionsAddedMs,
         List<OffsetGaps> offsetGaps,
         List<Integer> renamedEpochs) {
-    /** The topic is as it was made, and stays so. */
+    /** The value for a topic that is unchanged since its creation and lacks no replicas. */
     public static final TopicGrowth NONE = new TopicGrowth(0, new TreeMap<>(), List.of(), List.of());
 
     public TopicGrowth {

@@ -10,8 +10,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Ties a topic to the topic that it is, or was, a copy of. It outlasts its mirror, because the way back needs its end
- * offsets.
+ * Links a mirrored topic to its source topic, and holds its mirroring state. The link outlives its mirror, because a
+ * failback needs its end offsets.
  *
  * <pre>
  * MIRRORING ⇄ STOPPING → PROMOTED | FAILED_OVER
@@ -48,7 +48,7 @@ public record TopicLink(
         PROMOTED,
         FAILED_OVER;
 
-        /** As commands and settings show it. */
+        /** Returns the state's name as commands and settings display it. */
         public String word() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
@@ -83,7 +83,7 @@ public record TopicLink(
         }
     }
 
-    /** The source deleted the offsets from the first to below the second before they were copied. */
+    /** A range of offsets, with an exclusive end, that the source deleted before they were copied. */
     public record Gap(long fromOffset, long toOffset) {
         @Override
         public String toString() {

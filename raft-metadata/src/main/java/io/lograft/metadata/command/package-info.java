@@ -1,9 +1,9 @@
 /**
- * The words of the metadata log: commands that ask for a change, the records that a change consists of, and replies.
+ * The value types of the metadata log: commands that request a change, the records that result from it, and replies.
  *
- * <p>Everything that is not the same on each voter (times, random ids, choices that depend on the outside) is in the
- * command before it enters the log. A {@link io.lograft.metadata.command.MetadataRecord} is the complete new state of
- * one entity or its removal, so that the list of all records of the present state is the state. Pure immutable values;
- * this package uses {@code io.lograft.model} alone.
+ * <p>Anything that could differ between voters (times, random ids, external input) is put into the command before it
+ * enters the log. A {@link io.lograft.metadata.command.MetadataRecord} is the complete new state of one entity, or its
+ * removal, so the current state is just a list of records. All types are immutable. This package uses only
+ * {@code io.lograft.model}.
  */
 package io.lograft.metadata.command;

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Decides changes of users, rights and quotas. A change without effect leads to no record, so a command can be
- * repeated.
+ * Handles the metadata command that changes ACLs, users and quotas. A change without effect produces no record, so the
+ * command is idempotent.
  */
 final class AccessChange {
     /** Every broker keeps all entries in memory, and sorts them again after each change. */

@@ -26,7 +26,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Fencing, unfencing and draining: the effects on the broker and on all partitions that it is in. */
+/**
+ * Handles the metadata commands that fence, unfence and drain brokers, and updates the leaders and ISRs of their
+ * partitions. It also stores a broker's Kafka addresses.
+ */
 final class BrokerChange {
     private BrokerChange() {}
 
@@ -57,7 +60,7 @@ final class BrokerChange {
         return settle(image, index, List.of(broker.withDraining()), Map.of());
     }
 
-    /** Its replicas then join the in-sync sets by their leaders' proposals. */
+    /** Ends a broker's drain. Its replicas then rejoin the ISRs when their leaders propose it. */
     static Decision undrain(ClusterImage image, long index, BrokerRef ref) {
         return checkRegistration(image, ref).orElseGet(() -> {
             BrokerImage broker = image.brokers().get(ref.id());
@@ -73,7 +76,7 @@ final class BrokerChange {
         });
     }
 
-    /** Lets the broker take part, but for the replicas that it cannot vouch for. */
+    /** Unfences the broker, and removes the replicas that it reports as lost from the ISRs and eligible sets. */
     static Decision unfence(ClusterImage image, long index, UnfenceBroker command) {
         Optional<Decision> refusal = checkRegistration(image, command.broker());
         if (refusal.isPresent()) {
@@ -81,7 +84,7 @@ final class BrokerChange {
         }
         BrokerImage broker = image.brokers().get(command.broker().id());
         if (broker.isLive()) {
-            // The same command again. Replicas that the broker could not vouch for then may be in sync by now.
+            // This is a retry. The replicas that it reports as lost may be in sync again by now.
             return new Decision(List.of(), CommandReply.ok(new CommandReply.PartitionsChanged(0)));
         }
         Map<PartitionId, LostReplica> lost = new TreeMap<>();
@@ -109,7 +112,7 @@ final class BrokerChange {
         return new Decision(changed.equals(broker) ? List.of() : List.of(changed.toRecord()), CommandReply.OK);
     }
 
-    /** The refusal for a broker that is not known under that registration. */
+    /** Returns a refusal unless the broker is registered with this broker epoch. */
     static Optional<Decision> checkRegistration(ClusterImage image, BrokerRef ref) {
         Optional<BrokerImage> broker = image.broker(ref.id());
         if (broker.isEmpty()) {
@@ -125,8 +128,8 @@ final class BrokerChange {
     }
 
     /**
-     * The brokers' new states, and those of all partitions that they have replicas of. {@code lost} holds replicas of
-     * the only broker that changed.
+     * Returns the records for the brokers' new states, and for the resulting changes to their partitions. If
+     * {@code lost} is not empty, there is only one broker, and these are its replicas.
      */
     static Decision settle(
             ClusterImage image, long index, List<BrokerImage> brokers, Map<PartitionId, LostReplica> lost) {
@@ -171,9 +174,8 @@ final class BrokerChange {
     }
 
     /**
-     * Gives a replica that no set counts on a directory that the broker has, where the one it was in was taken away for
-     * good. Without it the replica could refill, but never be in sync again. One that counts is lost first, by the
-     * broker's word.
+     * Gives a replica another directory if its own was permanently removed. Otherwise it could refill but never rejoin
+     * the ISR. An in-sync or eligible replica is skipped, because its broker must first report it as lost.
      */
     private static void leaveGoneDirectory(PartitionDraft draft, BrokerImage broker) {
         if (!broker.isLive()
@@ -194,7 +196,10 @@ final class BrokerChange {
         return !broker.hasDirectory(directory) && !broker.directories().isOffline(directory);
     }
 
-    /** The directory for a replica at the broker; one that has several knows best which is the emptiest. */
+    /**
+     * Returns the directory for a new replica. If the broker has several, it stays unassigned, because only the broker
+     * knows which is emptiest.
+     */
     static DirectoryId directoryFor(BrokerImage broker) {
         List<DirectoryId> directories = broker.directories().usable();
         return directories.size() == 1 ? directories.get(0) : DirectoryId.UNASSIGNED;

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Admits a broker process under an id. It gets a fresh broker epoch and no verdicts on its health, and its former self is
- * fenced in the same step.
+ * Handles the metadata command that registers a broker process. The broker gets a new broker epoch and loses its health
+ * verdicts. Its previous registration is fenced in the same step.
  */
 final class BrokerRegistration {
     private static final int PORT_MAX = 65_535;

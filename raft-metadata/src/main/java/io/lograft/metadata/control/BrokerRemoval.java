@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Removes the registration of a broker that takes no part any more. A process that comes back registers as a new one.
+ * Handles the metadata command that unregisters a fenced broker without replicas. If the broker returns, it registers
+ * as a new one.
  */
 final class BrokerRemoval {
     private static final int NAMED_MAX = 5;

@@ -21,8 +21,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Decides the steps of a mirror's promotion or failover. Each step is one entry of the log, together with the links that
- * it changes. So either all topics of an attempt become writable, or none does.
+ * Handles the metadata commands for the steps of a mirror's promotion or failover. A step and its changes to topic
+ * links are one log entry, so either all topics of an attempt become writable or none does.
  */
 final class ChangeOverRules {
     private static final Decision NOTHING_TO_DO = new Decision(List.of(), CommandReply.OK);
@@ -117,7 +117,7 @@ final class ChangeOverRules {
         return new Decision(records, CommandReply.OK);
     }
 
-    /** True for a command that is repeated because its answer was lost. */
+    /** Returns true if the command was already applied, and is being retried because its reply was lost. */
     private static boolean isComplete(ClusterImage image, Mirror mirror, MirrorChange.Complete change) {
         return (!change.endsMirror() || mirror.state() == Mirror.State.ENDED)
                 && change.endOffsets().entrySet().stream()

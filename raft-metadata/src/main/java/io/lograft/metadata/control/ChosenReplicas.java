@@ -9,11 +9,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 
-/** Replicas of new partitions at brokers that the client has chosen. */
+/**
+ * Validates the manual replica assignment that a client supplies for new partitions, and adds log directories to
+ * assignments.
+ */
 final class ChosenReplicas {
     private ChosenReplicas() {}
 
-    /** The refusal of replicas that cannot be made; the preferred leader of each partition comes first. */
+    /** Returns a refusal if the assignment is invalid. Each partition lists its preferred leader first. */
     static Optional<Decision> check(ClusterImage image, List<List<BrokerId>> partitions) {
         if (partitions.isEmpty() || partitions.size() > TopicRules.PARTITIONS_MAX) {
             return refused(
@@ -61,7 +64,7 @@ final class ChosenReplicas {
         return Optional.of(Decision.refused(code, message));
     }
 
-    /** In the directories where these brokers have new replicas. */
+    /** Adds to each broker id the log directory that the broker uses for new replicas. */
     static List<List<ReplicaAssignment>> place(ClusterImage image, List<List<BrokerId>> partitions) {
         return partitions.stream()
                 .map(replicas -> replicas.stream()

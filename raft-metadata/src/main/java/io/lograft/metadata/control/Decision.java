@@ -5,7 +5,10 @@ import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.model.ErrorCode;
 import java.util.List;
 
-/** The result of a command: the records that it changes (none, where it is refused), and the reply. */
+/**
+ * The result of a metadata command: the records to apply (none if it is refused) and the reply, like Kafka's
+ * {@code ControllerResult}.
+ */
 public record Decision(List<MetadataRecord> records, CommandReply reply) {
     public Decision {
         records = List.copyOf(records);

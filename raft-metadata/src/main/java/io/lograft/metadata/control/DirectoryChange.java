@@ -19,10 +19,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides about a broker's reports on its log directories: that one failed or is full, and where a replica is.
+ * Handles the metadata commands with which a broker reports failed or full log directories, and assigns replicas to
+ * directories.
  *
- * <p>A replica is made, or goes on, in a directory only once the metadata say so. So a replica has records nowhere else
- * than where the metadata name it, and one whose directory is gone is never taken for one that has nothing yet.
+ * <p>A broker uses a directory for a replica only after the metadata record that assignment. So a replica never has
+ * records elsewhere, and a replica whose directory is gone is never mistaken for a new, empty one.
  */
 final class DirectoryChange {
     private final BrokerImage broker;
@@ -95,7 +96,7 @@ final class DirectoryChange {
         PartitionDraft draft = new PartitionDraft(topic, partition);
         draft.moveTo(self, target);
         if (former.isAssigned() && partition.isLedBy(self)) {
-            // The replica has ended and starts again, there or where it was: no leadership survives that.
+            // The replica is closed and reopened, in the new directory or the old one, so its leader epoch must end.
             List<BrokerId> others = choice.successors(draft, partition.isr(), self);
             draft.start(others.isEmpty() ? self : others.get(0));
         }

@@ -12,15 +12,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Whether the cluster can do without a broker: every partition that counts on it must keep enough members in its
- * in-sync set to go on committing without it.
+ * Checks that draining a broker is safe: every partition with the broker in its ISR must keep its minimum ISR without
+ * it.
  */
 final class DrainSafety {
     private static final int NAMED_MAX = 5;
 
     private DrainSafety() {}
 
-    /** The refusal to drain the broker; empty where it may be drained, or drains already. */
+    /** Returns a refusal, or empty if the broker may be drained or is already draining. */
     static Optional<Decision> check(ClusterImage image, BrokerImage broker) {
         if (broker.fenced()) {
             return Optional.of(Decision.refused(

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Decides the commands by which a cluster heals and balances itself. */
+/**
+ * Handles the metadata commands of automatic healing and balancing: replica moves, broker observations, maintenance
+ * windows, stand-in voters and decommissions.
+ */
 final class HealingChange {
     private HealingChange() {}
 
@@ -42,8 +45,9 @@ final class HealingChange {
     }
 
     /**
-     * A decommissioned broker that is empty and starts again is an ordinary broker, unless it is to be forgotten. The
-     * first start after a clean shutdown ends the longer waiting time, so the usual one begins anew.
+     * Returns a broker's healing state after a restart. An empty, decommissioned broker becomes an ordinary one, unless
+     * it is to be unregistered. The first start after a clean shutdown ends the longer waiting time, and restarts the
+     * usual one.
      */
     static HealingState afterRestart(ClusterImage image, BrokerImage former) {
         boolean isOver =

@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Stores the verdicts on brokers' health, and makes the outcome of every command obey them. */
+/**
+ * Stores the controller's health verdicts on brokers, and adjusts the result of every metadata command so that sick
+ * replicas give up leaderships and leave ISRs where possible.
+ */
 final class HealthChange {
     private HealthChange() {}
 
@@ -67,7 +70,10 @@ final class HealthChange {
         });
     }
 
-    /** No broker sees the decided state, so an epoch that is fresh there does not rise again. */
+    /**
+     * Merges a decision and its correction into one record. No broker sees the intermediate state, so an epoch that was
+     * already bumped is not bumped again.
+     */
     private static MetadataRecord asOneChange(
             PartitionId id, Optional<PartitionImage> before, PartitionImage decided, PartitionImage settled) {
         boolean hasOldLeaderEpoch = before.isPresent() && before.get().leaderEpoch() == decided.leaderEpoch();

@@ -15,9 +15,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Leaders' proposals of in-sync sets. A proposal that was computed from another state than the present one is stale;
- * one that is accepted gets a fresh partition epoch even where the set stays as it is, as that is what ends the
- * proposals before it.
+ * Handles leaders' ISR proposals in the controller, like Kafka's AlterPartition. A proposal based on an outdated
+ * partition state is refused. An accepted one always bumps the partition epoch, even if the ISR is unchanged, because
+ * that invalidates earlier proposals.
  */
 final class IsrChange {
     private final ClusterImage image;

@@ -16,24 +16,24 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Brings a partition in line with the brokers that live now: its leader and its in-sync set.
+ * Chooses a partition's leader and ISR in the controller, given the brokers that are currently live.
  *
  * <pre>
- * a live member is in the in-sync set   those that live (and do not drain and have room, if any) are the set;
- *                                       the leader stays if it is one of them, else the first in assignment leads
- * else a live replica is eligible       the first of them in assignment leads, alone in the in-sync set
- * else both sets are empty              see unflushed tails, below
- * else                                  no leader; the in-sync set stays as it is, as all its members hold every
- *                                       committed record, and the first that comes back leads
+ * an ISR member is live              the ISR shrinks to its live members, without draining or full ones if possible;
+ *                                    the leader stays if it is among them, else the first in assignment order leads
+ * else an eligible replica is live   the first in assignment order leads, alone in the ISR
+ * else both sets are empty           see unflushed tails, below
+ * else                               no leader; the ISR is unchanged, because all its members have every
+ *                                    committed record, and the first to return leads
  * </pre>
  *
- * <p>Unflushed tails: where both sets are empty because each member may have lost a tail that {@code flush.mode=os} had
- * not flushed, the partition waits until all of them live, and takes the one that has most. Where one of them lost its
- * disk, only an operator decides.
+ * <p>Unflushed tails: both sets can be empty because each member may have lost a tail that {@code flush.mode=os} had
+ * not flushed. The partition then waits until all of them are live, and elects the one with the longest log. If any of
+ * them lost its disk, only an operator can elect a leader.
  *
- * <p>Replicas are compared by (epoch of the last record, log end). A log without a record has no such epoch. Where it
- * starts at another offset than 0, all below was deleted, and so was committed: it has more than a log that ends below,
- * and less than one that ends there or above.
+ * <p>Logs are compared by (epoch of the last record, log end). An empty log has no such epoch. If it starts above
+ * offset 0, everything below was deleted, and so had been committed. It therefore ranks above a log that ends below its
+ * start, and below one that ends there or later.
  */
 final class LeaderChoice {
     static final Comparator<LostMember> MOST_RECORDS = Comparator.comparingInt(LostMember::lastRecordEpoch)
@@ -44,12 +44,12 @@ final class LeaderChoice {
 
     private final ClusterImage image;
 
-    /** The image with the brokers as they are after the command. */
+    /** Creates a selector for an image that already has the command's changes to brokers. */
     LeaderChoice(ClusterImage image) {
         this.image = image;
     }
 
-    /** The partition as it should be; the same object where nothing changes. */
+    /** Returns the partition with its leader and ISR updated, or the same object if nothing changes. */
     PartitionImage settle(TopicImage topic, PartitionImage partition) {
         PartitionDraft draft = new PartitionDraft(topic, partition);
         settle(topic, draft);
@@ -57,8 +57,7 @@ final class LeaderChoice {
     }
 
     /**
-     * Does the same to a draft that has other changes; and ends a reassignment that has come to where all of its target
-     * are in sync.
+     * Updates the leader and ISR in the builder, and completes a reassignment whose target replicas are all in sync.
      */
     void settle(TopicImage topic, PartitionDraft draft) {
         settleMembers(topic, draft);
@@ -123,9 +122,8 @@ final class LeaderChoice {
     }
 
     /**
-     * The live replica that is likely to lack the least, where none is known to be complete: of those that reported
-     * their remaining log, the one that has most; else the first in assignment order, rather one that does not drain.
-     * Empty where no replica lives.
+     * Returns the best leader for an unclean election, or empty if no replica is live. That is the live replica that
+     * reported the longest log. Without reports, it is the first live one in assignment order, preferably not draining.
      */
     Optional<BrokerId> bestClaim(PartitionDraft draft) {
         List<BrokerId> live = members(
@@ -137,7 +135,7 @@ final class LeaderChoice {
         return withMost(reported).map(LostMember::broker).or(() -> live.stream().findFirst());
     }
 
-    /** The candidates, in assignment order, that live; without those that drain or have no room, unless all do. */
+    /** Returns the live candidates in assignment order. Draining and full ones are omitted unless no other is left. */
     private List<BrokerId> members(PartitionDraft draft, List<BrokerId> candidates) {
         List<BrokerId> live = filtered(draft, candidates, this::isLive);
         List<BrokerId> available = filtered(draft, live, this::isWanted);
@@ -153,7 +151,10 @@ final class LeaderChoice {
                 .toList();
     }
 
-    /** True where the replica is to lead and to be in sync: its broker does not drain, and its directory has room. */
+    /**
+     * Returns true if the replica's broker is not draining and its directory has room, so that it is suitable as a
+     * leader or ISR member.
+     */
     boolean isWanted(ReplicaAssignment replica) {
         return image.broker(replica.broker())
                 .filter(broker -> !broker.draining() && broker.directories().hasRoom(replica.directory()))

@@ -8,7 +8,10 @@ import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.ErrorCode;
 import java.util.Optional;
 
-/** Checks that a request comes from the partition's current leader: same broker, same life, same leader epoch (R8). */
+/**
+ * Checks that a request to the controller comes from the partition's current leader, by broker id, broker epoch and
+ * leader epoch (R8).
+ */
 final class LeaderClaim {
     private LeaderClaim() {}
 

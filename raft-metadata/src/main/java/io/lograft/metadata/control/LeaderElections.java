@@ -12,8 +12,8 @@ import io.lograft.model.PartitionId;
 import java.util.Optional;
 
 /**
- * An operator's choice of leaders: back to the preferred one, or, where no replica may lead without losing committed
- * records, the one with the best claim (P6).
+ * Handles the metadata command for explicit leader elections, like Kafka's ElectLeaders. It elects the preferred
+ * replica or, in an operator's unclean election, the live replica that probably lacks the fewest records (P6).
  */
 final class LeaderElections {
     private final ClusterImage image;

@@ -12,18 +12,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Leaders that ask to be replaced, as their own disk stands still or their in-sync set stays too small.
+ * Handles a partition leader's request to the controller to be replaced, because its disk has stalled or its ISR stays
+ * too small.
  *
  * <pre>
- * another member of the in-sync set lives   the first of them in assignment leads; the old leader leaves the set where
- *                                           it stays large enough without, so that it neither holds up commits nor gets
- *                                           leadership back before it has caught up by its own flushes
- * else an eligible replica lives            the first in assignment leads, alone in the in-sync set; the others,
- *                                           the old leader included, stay or become eligible
- * else                                      refused
+ * another ISR member is live         the first in assignment order leads; the old leader leaves the ISR if that stays
+ *                                    large enough, so that it neither delays commits nor leads again before it has
+ *                                    caught up and flushed
+ * else an eligible replica is live   the first in assignment order leads, alone in the ISR; the others,
+ *                                    including the old leader, stay or become eligible
+ * else                               refused
  * </pre>
  *
- * Brokers that drain are no successors, and neither are replicas that are sicker than the leader.
+ * <p>Draining brokers, and replicas that are sicker than the leader, are never chosen.
  */
 final class LeaderHandOver {
     private final ClusterImage image;

@@ -11,7 +11,10 @@ import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.Optional;
 
-/** Decides the outcome of each command. */
+/**
+ * The entry point of the controller's decision logic. It passes each metadata command to its handler, and returns the
+ * resulting records and reply. Pure.
+ */
 public final class MetadataControl {
     /** More producer ids in one block are refused. */
     public static final int PRODUCER_IDS_MAX = 100_000;
@@ -125,7 +128,10 @@ public final class MetadataControl {
                                 + "'");
     }
 
-    /** Whether this build knows the version is no matter here, as every voter has to decide the same. */
+    /**
+     * Raises the metadata version. It ignores whether this build supports that version, because every voter must reach
+     * the same result.
+     */
     private static Decision raise(ClusterImage image, MetadataCommand.RaiseMetadataVersion command) {
         return command.version() > image.metadataVersion()
                 ? new Decision(

@@ -30,7 +30,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/** Decides the changes of mirrors, and of the links of their topics. */
+/** Handles the metadata commands that create, change and delete mirrors and the links of their topics. */
 public final class MirrorRules {
     /** Each mirror takes a thread on each broker. */
     public static final int MIRRORS_MAX = 32;
@@ -75,7 +75,7 @@ public final class MirrorRules {
         };
     }
 
-    /** The refusal of a mirror that cannot be created; empty also for one that exists just so. */
+    /** Returns a refusal if the mirror cannot be created. An identical existing mirror is not an error. */
     public static Optional<CommandReply> check(ClusterImage image, Mirror mirror) {
         String name = mirror.name();
         if (name.length() > NAME_CHARS_MAX || TopicRules.checkName(name).isPresent()) {
@@ -106,7 +106,7 @@ public final class MirrorRules {
         return TopicRules.checkVersion("a mirror", true, image.metadataVersion());
     }
 
-    /** The refusal of a name that no mirror has. */
+    /** Returns the error reply for an unknown mirror name. */
     public static CommandReply unknown(String name) {
         return CommandReply.refused(
                 ErrorCode.UNKNOWN_MIRROR, "no mirror has the name '" + TopicRules.abbreviate(name) + "'");
@@ -120,9 +120,9 @@ public final class MirrorRules {
     }
 
     /**
-     * The refusal of a client's change of a mirrored topic's cleanup policy. The mirror would undo it, but until then the
-     * copy could drop records that the source keeps. The broker that takes the request asks this, because the mirror's
-     * own changes are the same command.
+     * Returns a refusal if a client changes a mirrored topic's cleanup policy. The mirror would undo the change, but
+     * until then the copy could drop records that the source keeps. The receiving broker calls this, because the
+     * mirror's own changes use the same command.
      */
     public static Optional<CommandReply> checkKeepsPolicy(ClusterImage image, MetadataCommand.AlterTopic change) {
         String key = RetentionSettingTable.CLEANUP_POLICY.topicKey();
@@ -178,7 +178,7 @@ public final class MirrorRules {
     }
 
     private static Decision followAccess(ClusterImage image, Mirror mirror, MirrorChange.FollowAccess follow) {
-        // Replacing a mirror takes fewer rights than trusting its source with ACLs and users.
+        // Replacing a mirror needs fewer permissions than trusting its source with ACLs and users.
         if (!mirror.source().equals(follow.mirror().source())) {
             return Decision.refused(
                     ErrorCode.UNSAFE_CHANGE, "mirror " + mirror.name() + " was replaced by one with another source");

@@ -20,7 +20,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Gives a topic that was made while brokers were down the replicas that it would have got, by reassignments. */
+/**
+ * Plans the reassignments that bring a topic up to the default replication factor, if it was created with fewer
+ * replicas because brokers were down.
+ */
 public final class MissingReplicas {
     /** The limit for one command; the next one continues. */
     private static final int PARTITIONS_MAX = 1_000;
@@ -28,8 +31,8 @@ public final class MissingReplicas {
     private MissingReplicas() {}
 
     /**
-     * The growth that a new topic with this many replicas still needs. A number that the client asked for is never too
-     * low.
+     * Returns a {@code TopicGrowth} with the replication factor that a new topic has yet to reach, if any. A factor
+     * that the client specified is never raised.
      */
     static TopicGrowth of(ClusterImage image, MetadataCommand.CreateTopic command, int replicaCount) {
         int usual = Math.min(
@@ -75,7 +78,7 @@ public final class MissingReplicas {
         return new Decision(records, CommandReply.OK);
     }
 
-    /** A topic lacks nothing any more once an operator has given one of its partitions fewer replicas. */
+    /** Stops adding replicas to a topic if an operator's reassignment reduces the replicas of one of its partitions. */
     static Decision yieldTo(ClusterImage image, Decision reassigned) {
         Set<MetadataRecord> topics = new LinkedHashSet<>();
         for (MetadataRecord record : reassigned.records()) {

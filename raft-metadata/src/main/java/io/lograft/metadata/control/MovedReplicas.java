@@ -19,13 +19,17 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * After a {@link Restoration}, takes in the replicas that have moved to another broker or disk since the backup. They stand
- * beside the former ones until the partition's election, which keeps as many of the best as it had. Pure.
+ * After metadata are restored from a backup ({@link Restoration}), adds the replicas that have moved to another broker
+ * or disk since that backup. They are listed next to the old replicas until the partition's election, which keeps the
+ * best ones, up to the original replication factor. Pure.
  */
 public final class MovedReplicas {
     private MovedReplicas() {}
 
-    /** Once a partition has had a leader again, a log from before the restore may differ from its records. */
+    /**
+     * Returns true if the partition has had no leader since the restore. After that, a log from before the restore may
+     * have diverged.
+     */
     public static boolean areAdopted(ClusterImage image, PartitionImage partition) {
         return image.supports(Feature.REPLICA_ADOPTION) && Restoration.awaitsResume(image, partition);
     }
@@ -34,7 +38,7 @@ public final class MovedReplicas {
         if (image.broker(step.broker())
                 .filter(broker -> !broker.isLive() && broker.hasDirectory(step.directory()))
                 .isEmpty()) {
-            // A broker that was let in has deleted the logs that were not its own.
+            // An unfenced broker has already deleted the logs that are not assigned to it.
             return new Decision(List.of(), CommandReply.OK);
         }
         ReplicaAssignment place = new ReplicaAssignment(step.broker(), step.directory());
@@ -70,7 +74,10 @@ public final class MovedReplicas {
         return draft.result();
     }
 
-    /** Before the election. The other replicas are dropped only when the chosen ones are in sync. */
+    /**
+     * Makes the best replicas the reassignment's target, before the election. The others are dropped only when these
+     * are in sync.
+     */
     static void keepBest(LeaderChoice choice, PartitionDraft draft) {
         draft.reassignment().filter(move -> move.added().isEmpty()).ifPresent(move -> {
             Stream<BrokerId> reported = draft.lostMembers().stream()

@@ -12,11 +12,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** Gives {@link OffsetGaps} to a topic that has lost its newest records. Before metadata version 7 it gets none. Pure. */
+/**
+ * Computes the {@link OffsetGaps} that a topic skips after a restore or failover has lost its newest records, so that
+ * their offsets are not reused. There are no gaps before metadata version 7. Pure.
+ */
 public final class OffsetJumps {
     private OffsetJumps() {}
 
-    /** A topic that comes back with the uploads that these metadata point to. See {@link OffsetGaps#after}. */
+    /** Adds gaps after the uploaded records of a topic that is being restored. See {@link OffsetGaps#after}. */
     public static MetadataRecord.DeletedTopicRecord afterUploads(
             ClusterImage image,
             MetadataRecord.DeletedTopicRecord shape,

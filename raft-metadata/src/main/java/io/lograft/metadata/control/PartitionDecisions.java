@@ -15,12 +15,12 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * The changes of a command that is about several partitions, each of which is decided by itself: a later part sees what
- * an earlier one did to the same partition. Used by one thread, for one command.
+ * Collects the partition changes of one metadata command that covers several partitions. Each item is decided
+ * independently, but sees earlier changes to the same partition. Used by one thread, for one command.
  */
 final class PartitionDecisions {
 
-    /** Decides one part whose partition exists. */
+    /** Decides one item of the command, for a partition that exists. */
     interface Part {
         CommandReply decide(TopicImage topic, PartitionImage partition);
     }
@@ -33,9 +33,9 @@ final class PartitionDecisions {
     }
 
     /**
-     * Decides a part.
+     * Looks up the partition and decides one item, or refuses it if the partition is unknown.
      *
-     * @param refusal makes the reply out of a code and the reason
+     * @param refusal builds the error reply from a code and a reason
      */
     CommandReply decide(PartitionId id, Refusal refusal, Part part) {
         TopicImage topic = image.hostedTopic(id.topic()).orElse(null);
@@ -55,13 +55,13 @@ final class PartitionDecisions {
         return part.decide(topic, partition);
     }
 
-    /** Notes the new state of a partition. */
+    /** Records the new state of a partition. */
     CommandReply put(PartitionId id, PartitionImage partition) {
         changed.put(id, partition);
         return CommandReply.OK;
     }
 
-    /** The command's outcome, once all its parts are decided. */
+    /** Decides all items in order, and returns the command's result. */
     <T> Decision decideAll(List<T> parts, Function<T, CommandReply> decide) {
         List<CommandReply> replies = new ArrayList<>(parts.size());
         parts.forEach(part -> replies.add(decide.apply(part)));
@@ -70,7 +70,7 @@ final class PartitionDecisions {
         return new Decision(records, CommandReply.ok(new CommandReply.Parts(replies)));
     }
 
-    /** Makes a refusal that says which part it is about. */
+    /** Builds an error reply that names the item it is about. */
     interface Refusal {
         CommandReply of(ErrorCode code, String why);
     }

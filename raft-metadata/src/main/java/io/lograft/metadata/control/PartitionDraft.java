@@ -19,9 +19,12 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * A partition on its way from one state to the next. Keeps the rules that every change obeys: the lists are in
- * assignment order; replicas that leave the in-sync set while or before it is smaller than the minimum are eligible; a
- * start of leadership gets a fresh leader epoch; a change gets a fresh partition epoch. Used by one thread, once.
+ * Builds the next metadata state of a partition (replicas, leader and ISR), like Kafka's class of the same name. Used
+ * once, by one thread.
+ *
+ * <p>It maintains the invariants of every change. Broker lists are in assignment order. Replicas that leave the ISR are
+ * eligible if the ISR ends up below its minimum. An election bumps the leader epoch, and any change bumps the partition
+ * epoch.
  */
 final class PartitionDraft {
     private final TopicImage topic;
@@ -110,15 +113,15 @@ final class PartitionDraft {
     }
 
     /**
-     * Gives the partition other replicas. Both sets keep those of their members that are among them. No committed
-     * record is lost with a leaving replica, as long as a member of the in-sync set stays.
+     * Replaces the partition's replicas. The ISR and the eligible set keep the members that remain. No committed record
+     * is lost as long as one ISR member remains.
      *
-     * <p>Where a replica leaves, a leadership must begin, or the partition have no leader: a leader's state of a
-     * replica is bound to its epoch, and the replica may come back with an empty log before the leader has learnt that
-     * it was away.
+     * <p>If a replica is removed, a new leader epoch must begin, unless there is no leader. A leader keeps its state of
+     * a follower for the whole epoch, and the replica could return with an empty log before the leader has seen its
+     * removal.
      *
-     * @param towards the reassignment that goes on, if any
-     * @param leader the next leader; empty where a leadership goes on, or there is no leader
+     * @param towards the reassignment that is still in progress, if any
+     * @param leader the next leader; empty if the current leader epoch continues or there is no leader
      */
     void assign(List<ReplicaAssignment> next, Optional<Reassignment> towards, Optional<BrokerId> leader) {
         Set<BrokerId> ids = next.stream().map(ReplicaAssignment::broker).collect(Collectors.toCollection(TreeSet::new));
@@ -139,8 +142,8 @@ final class PartitionDraft {
     }
 
     /**
-     * Begins a leadership, even for the previous leader. The leader must be in the in-sync set. Only the last
-     * leadership that a change begins counts, so all of them share an epoch.
+     * Starts a new leader epoch, even if the leader is unchanged. The leader must be in the ISR. Repeated calls bump
+     * the epoch only once, and the last one wins.
      */
     void start(BrokerId newLeader) {
         if (!isr.contains(newLeader)) {
@@ -151,7 +154,7 @@ final class PartitionDraft {
         lostMembers = List.of();
     }
 
-    /** Begins a leadership outside both sets; committed records may be gone. */
+    /** Elects a leader that is neither in sync nor eligible. Committed records may be lost. */
     void startUnclean(BrokerId newLeader) {
         isr = List.of(newLeader);
         eligible = List.of();
@@ -169,8 +172,9 @@ final class PartitionDraft {
     }
 
     /**
-     * Takes a replica out of both sets because its broker cannot vouch for it. While there is no leader the replica is
-     * remembered, for the day when both sets are empty; the loss of a disk stands then, whatever is reported later.
+     * Removes a replica that may have lost records from the ISR and the eligible set. While there is no leader, it is
+     * kept as a lost member, in case both sets become empty. A recorded disk loss is never downgraded by a later
+     * report.
      */
     void lose(BrokerId broker, LostReplica lost, LostReplica.Cause cause) {
         boolean wasMember = isr.contains(broker) || eligible.contains(broker);
@@ -203,13 +207,13 @@ final class PartitionDraft {
         replicas = List.copyOf(moved);
     }
 
-    /** The state after the changes; the very state before, where nothing changed. */
+    /** Returns the new state with a bumped partition epoch, or the original object if nothing changed. */
     PartitionImage result() {
         PartitionImage after = at(before.partitionEpoch());
         return after.equals(before) ? before : fresh();
     }
 
-    /** The state after the changes, with a fresh partition epoch even where nothing changed. */
+    /** Returns the new state with a bumped partition epoch, even if nothing changed. */
     PartitionImage fresh() {
         return at(before.partitionEpoch() + 1);
     }

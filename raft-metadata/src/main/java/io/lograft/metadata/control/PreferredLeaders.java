@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Returns leadership to the first replica in assignment, a few partitions at a time. */
+/**
+ * Finds the partitions that their preferred replica could lead but does not, and moves leadership back, a limited
+ * number at a time.
+ */
 public final class PreferredLeaders {
     private PreferredLeaders() {}
 
@@ -53,7 +56,10 @@ public final class PreferredLeaders {
         return choice.isLive(replica) && choice.isWanted(replica);
     }
 
-    /** True where the first in assignment could lead now, and another does that is no healthier. */
+    /**
+     * Returns true if the preferred replica could lead now, and the current leader is another replica that is no
+     * healthier.
+     */
     static boolean isMisplaced(ClusterImage image, PartitionImage partition) {
         ReplicaAssignment preferred = partition.replicas().get(0);
         BrokerId broker = preferred.broker();

@@ -23,18 +23,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Gives partitions other replicas, and takes that back.
+ * Handles the metadata commands that start, redirect and cancel partition reassignments.
  *
  * <pre>
- * as it was ──other replicas──▶ former and added replicas ──all of the target in sync──▶ the target alone
+ * original ──────start───────▶ original and added replicas ──all of the target in sync──▶ the target alone
  *     ▲                          │        ▲ another target │
- *     └────────back to those─────┘        └────────────────┘
+ *     └──────────cancel──────────┘        └────────────────┘
  * </pre>
  *
- * Added replicas begin outside both sets and join the in-sync set by their leader's proposals, as all do. The last step
- * belongs to whichever command brings it about ({@link LeaderChoice#settle}). Dropping the replicas that were added for
- * an abandoned target must leave one in sync, and as many in both sets as records need to be committed, or as there
- * are: where the in-sync set is smaller than the minimum, the eligible replicas are the other copies.
+ * <p>Added replicas start outside the ISR and the eligible set, and join the ISR when their leader proposes it.
+ * Whichever command brings the last one in sync also completes the reassignment ({@link LeaderChoice#settle}).
+ *
+ * <p>Dropping the added replicas of an abandoned target must leave at least one replica in sync. The in-sync and
+ * eligible replicas together must not fall below the minimum ISR, or below their current number if that is lower.
+ * Eligible replicas count because they are the other copies while the ISR is below its minimum.
  */
 final class Reassignments {
     private final ClusterImage image;
@@ -109,7 +111,7 @@ final class Reassignments {
         return decide(image, new MetadataCommand.MoveReplicas(moves)).records();
     }
 
-    /** Why the broker gets no new replica, as the rest of a sentence about it; empty if it may get one. */
+    /** Returns why the broker cannot take a new replica, as a phrase such as "is fenced", or empty if it can. */
     static Optional<String> whyNoMore(BrokerImage broker) {
         if (broker.isAvailableForMore()) {
             return Optional.empty();
@@ -124,9 +126,9 @@ final class Reassignments {
     }
 
     /**
-     * What is asked for one partition.
+     * The requested reassignment of one partition.
      *
-     * @param replicas empty to cancel
+     * @param replicas the target replicas; empty to cancel
      * @param places the directories that were chosen for new replicas
      */
     private record Wish(
@@ -213,9 +215,9 @@ final class Reassignments {
     }
 
     /**
-     * A partition on its way to other replicas.
+     * A proposed change to a partition's replicas.
      *
-     * @param next the replicas that it has from now on
+     * @param next the replicas after the change
      */
     private record Change(
             TopicImage topic, PartitionImage partition, List<ReplicaAssignment> next, Optional<Reassignment> towards) {

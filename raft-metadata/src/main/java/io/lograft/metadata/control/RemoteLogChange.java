@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Decides what counts as stored remotely, and when the objects of a deleted topic may go. */
+/** Handles the metadata commands that commit uploads to remote storage, and that purge a deleted topic's objects. */
 final class RemoteLogChange {
     private static final Decision UNCHANGED = new Decision(List.of(), CommandReply.OK);
 
@@ -62,8 +62,9 @@ final class RemoteLogChange {
     }
 
     /**
-     * A partition without a manifest has its ordinary retention again as soon as uploads are turned off. A new generation
-     * refuses a first commit that is still on its way, which could bring deleted records back.
+     * Returns the records that fence uploads when they are turned off. A partition without a manifest then has its
+     * ordinary retention at once. Bumping its generation rejects a first commit that is still in flight, which could
+     * bring deleted records back.
      */
     static List<RemoteLogRecord> fences(ClusterImage image, TopicImage before, TopicImage after) {
         if (!uploads(before) || uploads(after)) {
@@ -83,7 +84,10 @@ final class RemoteLogChange {
                         .orElse(false);
     }
 
-    /** The marker for a topic that is being deleted. An upload may be under way although there is no pointer yet. */
+    /**
+     * Returns the marker for a topic that is being deleted, if it may have remote objects. An upload may be in flight
+     * although there is no pointer yet.
+     */
     static Optional<DeletedTopicRecord> markerOf(ClusterImage image, TopicImage topic) {
         boolean mayHaveObjects =
                 RemoteSettingTable.REMOTE_STORAGE.ofTopic(topic.configs()).orElse(false)

@@ -14,18 +14,18 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * Makes old metadata fit to go on with. The cluster may have changed in any way since, so no number that it may have
- * given out is used again, and no in-sync set is believed.
+ * Turns a metadata backup into an image from which a new quorum can safely start. The cluster may have changed in any
+ * way since the backup, so epochs, indexes and producer ids jump ahead, and no ISR is trusted.
  *
- * <p>Each broker finds its log directories older than its last registration, and so reports how far each of its logs
- * goes and leaves the in-sync sets. Partitions have no leader until an operator's unclean election takes the replica
- * with most.
+ * <p>Each broker then finds its log directories older than its last registration. So it reports the end of each log,
+ * and leaves the ISRs. Partitions have no leader until an operator's unclean election picks the replica with the
+ * longest log.
  */
 public final class Restoration {
     /** The start of 2020. Seconds since then fit into an epoch until 2088. */
     private static final long ORIGIN_SECONDS = 1_577_836_800;
 
-    /** Far more than a cluster uses of indexes or producer ids. */
+    /** Far more log indexes or producer ids than a cluster uses in a second. */
     private static final long NUMBERS_PER_SECOND = 100_000;
 
     /** In 2023, before any restore. A cluster that was never restored does not reach such an index. */
@@ -37,8 +37,9 @@ public final class Restoration {
     private Restoration() {}
 
     /**
-     * The image that a new quorum begins with. Its numbers come from the clock, which runs faster than any of them: so
-     * they are ahead of those of the lost quorum, and of any earlier restore, whichever backup that took.
+     * Returns the image that a new quorum starts with. Its epochs, index and producer ids are derived from the clock,
+     * which advances faster than they do. So they exceed those of the lost quorum, and of any earlier restore from any
+     * backup.
      */
     public static ClusterImage of(ClusterImage old, long wallMs) {
         int seconds = epochAt(wallMs);
@@ -83,8 +84,8 @@ public final class Restoration {
     }
 
     /**
-     * True if partitions have had no leader since a restore. Such a partition still has the epoch that the restore gave
-     * it, which the index tells, too, as both come from the same second.
+     * Returns true if some partition has had no leader since a restore. Such a partition still has the epoch that the
+     * restore gave it. The image's index reveals that epoch, because both were derived from the same second.
      */
     public static boolean awaitsResume(ClusterImage image) {
         return image.hostedTopics().stream()
@@ -120,7 +121,10 @@ public final class Restoration {
                 HealingState.NONE);
     }
 
-    /** All replicas are in the in-sync set, as a broker reports only the logs that a set counts on. */
+    /**
+     * Removes the leader and puts the replicas in the ISR, because a broker reports only logs that are in sync or
+     * eligible.
+     */
     private static PartitionImage leaderless(PartitionImage partition, int epoch) {
         // A broker drops a log for which the metadata name no directory, so its length must not count.
         List<BrokerId> reporting = partition.replicas().stream()

@@ -22,7 +22,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/** Decides the steps that bring a deleted topic or a lost cluster back from remote storage. */
+/** Handles the metadata commands that restore a deleted topic or a lost cluster from remote storage. */
 public final class RestoreRules {
     private static final Decision UNCHANGED = new Decision(List.of(), CommandReply.OK);
 
@@ -111,8 +111,8 @@ public final class RestoreRules {
     }
 
     /**
-     * A broker that has missed the deletion still has its log, with records that the restore has given up. It deletes a
-     * log for which the metadata name no directory.
+     * Unassigns the replicas' directories, so that brokers delete any old log. A broker that missed the deletion still
+     * has one, with records that the restore has discarded.
      */
     private static PartitionRecord unplaced(PartitionRecord restored) {
         return new PartitionRecord(
@@ -130,7 +130,7 @@ public final class RestoreRules {
                 Optional.empty());
     }
 
-    /** With fewer brokers than the topic had replicas, it gets one on each. */
+    /** Recreates the topic. If there are fewer brokers than it had replicas, it gets one replica on each. */
     private static Decision create(
             ClusterImage image, DeletedTopicRecord former, String name, long placementSeed, long restoredMs) {
         TopicRecord topic = former.topic();
@@ -173,7 +173,7 @@ public final class RestoreRules {
                 former.hasAllTails() ? 0 : restoredMs);
     }
 
-    /** A topic as a restore would create it. */
+    /** Describes a topic in the form from which a restore creates it. */
     public static DeletedTopicRecord shapeOf(TopicImage topic) {
         int replicaCount = Math.max(topic.replicationFactor(), topic.growth().wantedReplicaCount());
         return new DeletedTopicRecord(

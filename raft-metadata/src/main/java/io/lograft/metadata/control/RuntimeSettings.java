@@ -27,20 +27,23 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Decides changes of the settings of running brokers and of groups, and says which values follow from them. */
+/**
+ * Validates and applies changes to the dynamic settings of brokers and groups in the metadata, and resolves the
+ * effective value of a setting.
+ */
 public final class RuntimeSettings {
     private static final Set<String> RATES =
             Set.of(ReplicationSettingTable.LEADER_RATE.key(), ReplicationSettingTable.FOLLOWER_RATE.key());
 
     private RuntimeSettings() {}
 
-    /** The settings of one broker or of all that are defaults for this topic, by their topic keys. */
+    /** Returns the owner's dynamic settings that act as defaults for this topic, under their topic keys. */
     private static SortedMap<String, String> topicDefaults(ClusterImage image, TopicImage topic, SettingsOwner owner) {
-        // The brokers' own topics are as the brokers need them.
+        // Dynamic defaults do not apply to internal topics.
         return topic.internal() ? new TreeMap<>() : topicDefaults(image, owner);
     }
 
-    /** The same for any topic of a user. */
+    /** Returns the owner's dynamic settings that act as defaults for non-internal topics, under their topic keys. */
     public static SortedMap<String, String> topicDefaults(ClusterImage image, SettingsOwner owner) {
         SortedMap<String, String> defaults = new TreeMap<>();
         image.settings(owner).forEach((key, value) -> {
@@ -61,8 +64,8 @@ public final class RuntimeSettings {
     }
 
     /**
-     * The most that a leader sends to replicas that join by a reassignment, where the request names no limit: the least
-     * that is set for any broker, as the brokers of a move are not known before it; 0 for no limit.
+     * Returns the throttle for a reassignment that specifies none, or 0 for no limit. It is the lowest rate set for any
+     * broker, because the brokers involved are not known in advance.
      */
     public static long joiningBytesPerSecond(ClusterImage image) {
         return Stream.concat(

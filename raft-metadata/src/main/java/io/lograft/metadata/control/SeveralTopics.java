@@ -8,7 +8,10 @@ import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Decides the parts of {@link MetadataCommand.ChangeTopics}, each on the image that the parts before it leave. */
+/**
+ * Handles {@link MetadataCommand.ChangeTopics}, a batch of topic commands in one log entry. Each command sees the
+ * changes of those before it.
+ */
 final class SeveralTopics {
     private SeveralTopics() {}
 

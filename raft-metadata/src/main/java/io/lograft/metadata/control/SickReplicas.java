@@ -10,18 +10,19 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What the verdicts on brokers' health mean for one partition.
+ * Decides how the health verdicts on brokers change one partition's leader and ISR.
  *
  * <ul>
- *   <li>The ISR keeps all its healthy members, and the fittest of the others as far as its minimum needs them.
- *   <li>A sick leader gives way to a fitter replica that is in sync or eligible.
+ *   <li>The ISR keeps all healthy members, plus the healthiest others if it needs them to reach its minimum.
+ *   <li>A sick leader is replaced by a healthier replica that is in sync or eligible.
  * </ul>
  *
- * <p>So a verdict never takes the last leader or an ISR's minimum, and each leader has every committed record (P1, P6).
+ * <p>So a verdict never leaves a partition without a leader or takes it below its minimum ISR, and each leader has
+ * every committed record (P1, P6).
  */
 public record SickReplicas(ClusterImage image, PartitionImage partition) {
 
-    /** The partition as the verdicts want it. */
+    /** Returns the partition with its leader and ISR adjusted to the health verdicts. */
     PartitionImage settle(TopicImage topic) {
         if (!partition.hasLeader() || partition.isr().stream().allMatch(this::isHealthy)) {
             return partition;

@@ -28,11 +28,11 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Makes and removes topics. */
+/** Handles the metadata commands that create topics, delete topics and add partitions. */
 final class TopicChange {
     private TopicChange() {}
 
-    /** With replicas where the cluster has them best. */
+    /** Creates a topic with automatic replica placement. */
     static Decision create(ClusterImage image, CreateTopic command) {
         return create(image, command, Optional.empty());
     }
@@ -110,7 +110,7 @@ final class TopicChange {
         return new Decision(records, reply);
     }
 
-    /** The refusal of a name that no user's topic may get. */
+    /** Returns a refusal if the name is invalid, or reserved for an internal topic. */
     static Optional<Decision> checkNewName(ClusterImage image, String name) {
         return TopicRules.checkName(name)
                 .or(() -> InternalTopic.named(name)
@@ -141,7 +141,10 @@ final class TopicChange {
                         id, partitionCount, topic.get().replicationFactor())));
     }
 
-    /** The same command again, as its sender did not hear the reply, is carried out already. */
+    /**
+     * Handles the creation of a topic that exists. It succeeds if the id matches, because it is then a retry after a
+     * lost reply.
+     */
     private static Decision exists(CreateTopic command, TopicImage present) {
         if (present.id().equals(command.id())) {
             return new Decision(
@@ -253,7 +256,7 @@ final class TopicChange {
                 ErrorCode.UNKNOWN_TOPIC, "no topic has the name '" + TopicRules.abbreviate(name) + "'" + andId);
     }
 
-    /** The two settings that every topic has of its own stand in the record by themselves. */
+    /** Builds the topic's record, in which the minimum ISR and the flush mode have fields of their own. */
     private static TopicRecord topicRecord(ClusterImage image, CreateTopic command, TopicGrowth growth) {
         SortedMap<String, String> configs = new TreeMap<>(command.configs());
         int minimum = TopicRules.minimum(configs, command.defaults().minInsyncReplicas());

@@ -16,7 +16,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.regex.Pattern;
 
-/** The rules for the names and settings of topics. */
+/** Validates the names and settings of topics, and defines the limits on partitions and replicas. */
 public final class TopicRules {
     /** More partitions in one topic are refused. */
     public static final int PARTITIONS_MAX = 10_000;
@@ -33,7 +33,7 @@ public final class TopicRules {
 
     private TopicRules() {}
 
-    /** The refusal of a name that no topic may have. */
+    /** Returns a refusal if the topic name is invalid. */
     public static Optional<CommandReply> checkName(String name) {
         boolean legal = NAME.matcher(name).matches()
                 && name.length() <= NAME_CHARS_MAX
@@ -64,7 +64,7 @@ public final class TopicRules {
         return Optional.empty();
     }
 
-    /** {@code name}: of the setting, for a message. */
+    /** Returns a refusal if the value is not allowed. {@code name} identifies the setting in the message. */
     static Optional<CommandReply> checkValue(String name, Setting<?> setting, String value, int metadataVersion) {
         return setting.allows(value)
                 ? checkVersion(
@@ -95,7 +95,7 @@ public final class TopicRules {
                         + ". Once all brokers run this version: lograft metadata upgrade");
     }
 
-    /** The minimum of in-sync replicas among settings that were checked before; the other value if it is not there. */
+    /** Returns the minimum ISR from validated settings, or {@code otherwise} if it is not set. */
     static int minimum(SortedMap<String, String> configs, int otherwise) {
         return TopicSettingTable.MIN_INSYNC_REPLICAS.ofTopic(configs).orElse(otherwise);
     }
@@ -110,13 +110,13 @@ public final class TopicRules {
         }
     }
 
-    /** Takes the flush mode, checked before, out of the settings; the other value if it is not there. */
+    /** Removes the flush mode from validated settings and returns it, or {@code otherwise} if it is not set. */
     static FlushMode takeFlushMode(SortedMap<String, String> configs, FlushMode otherwise) {
         String mode = configs.remove(TopicSettingTable.FLUSH_MODE.topicKey());
         return mode == null ? otherwise : FlushMode.valueOf(mode.toUpperCase(Locale.ROOT));
     }
 
-    /** The refusal of the first key that no setting has. */
+    /** Returns a refusal for the first key that is unknown or needs a later metadata version. */
     static Optional<CommandReply> checkKeys(SortedSet<String> keys, int metadataVersion) {
         return keys.stream()
                 .map(key -> SettingTable.ofTopics().containsKey(key)
@@ -136,7 +136,7 @@ public final class TopicRules {
                 "unknown topic setting '" + abbreviate(key) + "'; known are " + String.join(", ", effective));
     }
 
-    /** A text that a client sent, short enough for a message. */
+    /** Shortens a client's text for use in an error message. */
     public static String abbreviate(String text) {
         int charsMax = 64;
         return text.length() <= charsMax

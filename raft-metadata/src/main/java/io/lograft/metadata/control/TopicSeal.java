@@ -20,13 +20,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Lets a deleted topic keep its replicas until they have uploaded all records. Meanwhile it has one of the {@link
- * SealedNames}, and its {@link DeletedTopicRecord} has the real one.
+ * Seals a deleted topic that uses remote storage: the topic is hidden from clients, but keeps its replicas until they
+ * have uploaded all records. Meanwhile it has one of the {@link SealedNames}, and its {@link DeletedTopicRecord} keeps
+ * the real name.
  */
 final class TopicSeal {
     private TopicSeal() {}
 
-    /** The records that take a topic away from its clients. */
+    /** Returns the records that seal a deleted topic if it uses remote storage, and otherwise remove it. */
     static List<MetadataRecord> sealOrRemove(ClusterImage image, TopicImage topic) {
         boolean isKept = image.supports(Feature.SEALED_TOPICS)
                 && RemoteSettingTable.REMOTE_STORAGE.ofTopic(topic.configs()).orElse(false);
@@ -68,7 +69,9 @@ final class TopicSeal {
         return draft.fresh().toRecord(topic.id());
     }
 
-    /** The replicas of all partitions go together, with the last confirmation. */
+    /**
+     * Records that a sealed partition is fully uploaded. The last confirmation removes the replicas of all partitions.
+     */
     static Decision confirmTail(ClusterImage image, ConfirmTail command) {
         PartitionId id = command.partition();
         PartitionDecisions.Refusal refusal = (code, why) -> CommandReply.refused(

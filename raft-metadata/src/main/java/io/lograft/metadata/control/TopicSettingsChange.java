@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Changes the settings of a topic that is there. */
+/** Handles the metadata command that changes the settings of an existing topic. */
 final class TopicSettingsChange {
     private static final String CLEANUP_POLICY = RetentionSettingTable.CLEANUP_POLICY.topicKey();
 
@@ -79,9 +79,9 @@ final class TopicSettingsChange {
     }
 
     /**
-     * An in-sync set that is large enough now may commit without the replicas that left it while it was not; where it
-     * is too small now, those that leave from here on are eligible. In-sync sets that were computed under the former
-     * minimum are refused.
+     * Recomputes the eligible replicas for a new minimum ISR. An ISR that is now large enough may commit without them.
+     * If it is now too small, replicas that leave from now on are eligible. The new partition epoch invalidates
+     * proposals made under the old minimum.
      */
     private static PartitionImage underNewMinimum(TopicImage topic, PartitionImage partition) {
         PartitionDraft draft = new PartitionDraft(topic, partition);

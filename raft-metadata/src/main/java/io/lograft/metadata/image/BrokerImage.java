@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/** A registered broker; the components are those of {@link BrokerRecord}. */
+/** The immutable metadata of a registered broker. {@link BrokerRecord} describes the components. */
 public record BrokerImage(
         BrokerId id,
         long epoch,
@@ -70,7 +70,7 @@ public record BrokerImage(
                 healing);
     }
 
-    /** Its state after it was let in: not fenced, and this registration is the newest that ever was. */
+    /** Returns the broker unfenced, with its current epoch as the last unfenced one. */
     public BrokerImage withUnfenced() {
         return new BrokerImage(
                 id,
@@ -128,7 +128,10 @@ public record BrokerImage(
                 changed);
     }
 
-    /** Its state once the controller has looked at it. A stored time that lies ahead came from a wrong clock. */
+    /**
+     * Returns the broker with the controller's latest observation. A stored time in the future came from a wrong clock,
+     * and is replaced.
+     */
     public BrokerImage observed(long timeMs, boolean isFilling, String obstacle) {
         HealingState.Observed before = healing.observed();
         Map<DirectoryId, Long> offline = new TreeMap<>();
@@ -146,7 +149,7 @@ public record BrokerImage(
         return healing.retirement().isPresent();
     }
 
-    /** This registration. */
+    /** Returns the broker's id and epoch. */
     public BrokerRef ref() {
         return new BrokerRef(id, epoch);
     }
@@ -165,7 +168,10 @@ public record BrokerImage(
         return fenced && draining;
     }
 
-    /** True where a replica in that directory can be used; one without a directory is wherever the broker puts it. */
+    /**
+     * Returns true if a replica in that directory can be used. An unassigned directory counts as usable, because the
+     * broker chooses one.
+     */
     public boolean hasDirectory(DirectoryId directory) {
         return directories.isUsable(directory);
     }
@@ -175,7 +181,7 @@ public record BrokerImage(
         return isAvailable() && directories.isUsable(directory) && directories.hasRoom(directory);
     }
 
-    /** True where it may get new replicas: it is available, stays, and a healthy directory takes records. */
+    /** Returns true if the broker is available and not retiring, and has a directory with room and a healthy one. */
     public boolean isAvailableForMore() {
         return isAvailable()
                 && !isRetiring()

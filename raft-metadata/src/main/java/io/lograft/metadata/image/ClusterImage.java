@@ -25,8 +25,8 @@ import java.util.function.Predicate;
 import org.pcollections.TreePMap;
 
 /**
- * All metadata after one entry of the log. Immutable; may be read by any thread. Two images are equal where their index
- * and all their entities are.
+ * An immutable snapshot of all cluster metadata at one index of the metadata log, like Kafka's {@code MetadataImage}.
+ * Any thread may read it. Two images are equal if their indexes and all their entities are.
  */
 public final class ClusterImage {
     private static final ClusterImage EMPTY = new ClusterImage(
@@ -122,7 +122,7 @@ public final class ClusterImage {
         return index;
     }
 
-    /** Empty while the cluster is not formed. */
+    /** Returns the cluster id, which is empty until the cluster is formed. */
     public String clusterId() {
         return cluster.clusterId();
     }
@@ -132,7 +132,10 @@ public final class ClusterImage {
         return cluster.metadataVersion();
     }
 
-    /** True for a cluster that was founded by a version that can heal. An upgraded one waits until it is told to. */
+    /**
+     * Returns true if the cluster was created by a version that supports healing. In an upgraded cluster, healing must
+     * be turned on.
+     */
     public boolean healsByDefault() {
         return cluster.healsByDefault();
     }
@@ -197,8 +200,8 @@ public final class ClusterImage {
     }
 
     /**
-     * True if only the uploaded records are left of what the topic had in that leader epoch, because it was restored
-     * later without the others, or is deleted and can only be restored so.
+     * Returns true if the topic has lost the records that were not uploaded, since this leader epoch. Either it was
+     * later restored without them, or it is deleted and can only be restored without them.
      */
     public boolean isCutToUploadsSince(TopicId id, int leaderEpoch) {
         return topic(id)
@@ -214,17 +217,17 @@ public final class ClusterImage {
                 && (topicsById.containsKey(id) || remote.deletedTopics().get(id).hasAllTails());
     }
 
-    /** For whom something is set. */
+    /** Returns the owners that have dynamic settings. */
     public Collection<SettingsOwner> settingsOwners() {
         return settings.keySet();
     }
 
-    /** Users, rights and quotas, by key. */
+    /** Returns the users, ACLs and quotas, by key. */
     public SortedMap<String, AccessEntry> access() {
         return access;
     }
 
-    /** True where no entry about access was touched between the two images. Takes no time, whatever their number. */
+    /** Returns true if no access entry changed between the two images. Takes constant time. */
     @SuppressWarnings("ReferenceEquality")
     public boolean sharesAccessWith(ClusterImage other) {
         return access == other.access || (access.isEmpty() && other.access.isEmpty());
@@ -337,7 +340,7 @@ public final class ClusterImage {
         return count(PartitionImage::isUnclean);
     }
 
-    /** Number of brokers that are not live, but for those that stopped in an orderly way and have no replica. */
+    /** Returns the number of fenced brokers, excluding those that shut down cleanly and have no replica. */
     public long missedBrokerCount() {
         return brokers.values().stream()
                 .filter(BrokerImage::fenced)

@@ -27,8 +27,8 @@ import java.util.function.Supplier;
 import org.pcollections.TreePMap;
 
 /**
- * Collects the changes of one log entry, so that the partition list of a topic is copied once however many of its
- * partitions change. Used by one thread, for one image.
+ * Builds the next {@link ClusterImage} from the records of one log entry. It copies a topic's partition list only once,
+ * however many of its partitions change. Used by one thread, for one image.
  */
 final class ImageBatch {
     private TreePMap<BrokerId, BrokerImage> brokers;

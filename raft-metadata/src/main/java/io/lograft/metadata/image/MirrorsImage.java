@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import org.pcollections.TreePMap;
 
-/** The mirrors of a cluster, and the links of their topics. Immutable. */
+/** The part of the cluster metadata that holds mirrors, their progress, and the links of mirrored topics. Immutable. */
 public final class MirrorsImage {
     static final MirrorsImage NONE = new MirrorsImage(TreePMap.empty(), TreePMap.empty(), TreePMap.empty());
 
@@ -43,7 +43,7 @@ public final class MirrorsImage {
         };
     }
 
-    /** In the order of their names. */
+    /** Returns all mirrors, ordered by name. */
     public Collection<Mirror> all() {
         return mirrors.values();
     }
@@ -56,24 +56,24 @@ public final class MirrorsImage {
         return progresses.getOrDefault(mirror, MirrorProgress.none(mirror));
     }
 
-    /** Present also for a topic that is writable again. */
+    /** Returns the topic's link, even if the topic is writable again. */
     public Optional<TopicLink> link(TopicId topic) {
         return Optional.ofNullable(links.get(topic));
     }
 
-    /** Present while a mirror keeps clients from writing to the topic. */
+    /** Returns the topic's link only while the mirror keeps the topic read-only. */
     public Optional<TopicLink> readOnlyLink(TopicId topic) {
         return link(topic).filter(TopicLink::isReadOnly);
     }
 
-    /** Walks over all links. */
+    /** Returns the links of a mirror. This scans all links. */
     public List<TopicLink> linksOf(String mirror) {
         return links.values().stream()
                 .filter(link -> link.mirror().equals(mirror))
                 .toList();
     }
 
-    /** In the order of their keys. */
+    /** Returns the records of this image, in key order. */
     List<MetadataRecord> toRecords() {
         List<MetadataRecord> records = new ArrayList<>();
         mirrors.values().forEach(mirror -> records.add(new MetadataRecord.MirrorRecord(mirror)));

@@ -10,7 +10,10 @@ import io.lograft.model.TopicId;
 import java.util.List;
 import java.util.Optional;
 
-/** A partition; the components are those of {@link PartitionRecord}, {@code partition} is its number in the topic. */
+/**
+ * The immutable metadata of a partition: replicas, ISR, leader and epochs. {@link PartitionRecord} describes the
+ * components. {@code partition} is its number in the topic.
+ */
 public record PartitionImage(
         int partition,
         List<ReplicaAssignment> replicas,
@@ -88,12 +91,17 @@ public record PartitionImage(
         return leader == broker.value();
     }
 
-    /** True where the present leader was chosen outside both sets, so that committed records may be gone. */
+    /**
+     * Returns true if the current leader was neither in sync nor eligible when elected, so that committed records may
+     * be lost.
+     */
     public boolean isUnclean() {
         return hasLeader() && lastUncleanEpoch == leaderEpoch;
     }
 
-    /** True where fewer are in sync than it has replicas, or had before they began to change. */
+    /**
+     * Returns true if the ISR is smaller than the number of replicas, not counting those that a reassignment is adding.
+     */
     public boolean isUnderReplicated() {
         return isr.size() < formerReplicaCount();
     }
@@ -109,7 +117,7 @@ public record PartitionImage(
         return replicas.subList(0, formerReplicaCount());
     }
 
-    /** How many replicas it has, or will have once the reassignment under way is done. */
+    /** Returns the number of replicas after any ongoing reassignment. */
     public int wantedReplicaCount() {
         return reassignment.map(change -> change.target().size()).orElse(replicas.size());
     }

@@ -16,7 +16,10 @@ import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.pcollections.TreePMap;
 
-/** What the metadata know of remote storage. Immutable; may be read by any thread. */
+/**
+ * The part of the cluster metadata about remote storage: each partition's manifest pointer, deleted topics that still
+ * have objects, and the origin of a restored cluster. Immutable; any thread may read it.
+ */
 public final class RemoteImage {
     static final RemoteImage EMPTY = new RemoteImage(TreePMap.empty(), TreePMap.empty(), Optional.empty());
 
@@ -102,7 +105,7 @@ public final class RemoteImage {
         return new RemoteImage(kept, deletedTopics.minus(record.id()), origin);
     }
 
-    /** In the order of their keys. */
+    /** Returns the records of this image, in key order. */
     List<MetadataRecord> toRecords() {
         List<MetadataRecord> records = new ArrayList<>(deletedTopics.values());
         records.addAll(logs.values());

@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A topic with its partitions, the partition of number n at index n.
+ * The immutable metadata of a topic and its partitions, which are indexed by partition number.
  *
  * @param restoredEpoch the leader epoch at which its partitions continued after the last restore that may have lost
  *     records; 0 if there was none
@@ -70,7 +70,7 @@ public record TopicImage(
                 partitions);
     }
 
-    /** A copy of the settings of the topic itself; the minimum and the flush mode always are. */
+    /** Returns a copy of the topic-level settings, which always include the minimum ISR and the flush mode. */
     public SortedMap<String, String> ownSettings() {
         SortedMap<String, String> own = new TreeMap<>(configs);
         own.put(TopicSettingTable.MIN_INSYNC_REPLICAS.topicKey(), Integer.toString(minInsyncReplicas));
@@ -84,14 +84,14 @@ public record TopicImage(
     }
 
     /**
-     * How many members the in-sync set must have before records are committed. While replicas are added, it is as it
-     * was before: those that catch up must not stop writes.
+     * Returns the ISR size needed to commit. Replicas that a reassignment is adding do not raise it, because they must
+     * not block writes while they catch up.
      */
     public int minimum(PartitionImage partition) {
         return minimum(partition.formerReplicaCount());
     }
 
-    /** The same for a partition with this many replicas. */
+    /** Returns {@code min.insync.replicas}, capped at this replica count. */
     public int minimum(int replicaCount) {
         return Math.min(minInsyncReplicas, replicaCount);
     }
@@ -101,7 +101,7 @@ public record TopicImage(
         return partition.hasLeader() && partition.isr().size() < minimum(partition);
     }
 
-    /** Number of replicas of the first partition, once the reassignment under way is done. */
+    /** Returns the number of replicas of the first partition, after any ongoing reassignment. */
     public int replicationFactor() {
         return partitions.isEmpty() ? 0 : partitions.get(0).wantedReplicaCount();
     }

@@ -9,18 +9,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An election in which a partition got a leader from outside its in-sync and eligible sets, so that committed records
- * may be gone: by an operator's command, or after a power loss in {@code flush.mode=os}. To be told loudly, and once.
+ * An unclean leader election, detected by comparing two metadata images so that it can be reported once. The leader was
+ * neither in sync nor eligible, so committed records may be lost. This happens on an operator's command, or after a
+ * power loss with {@code flush.mode=os}.
  *
  * @param topic the topic's name
  */
 public record UncleanElection(PartitionId partition, String topic, PartitionImage state) {
 
     /**
-     * The unclean elections between two images.
+     * Returns the unclean elections between two images.
      *
-     * @param records those that led from one to the other; empty where the second was taken over as a whole. Then an
-     *     election counts, too, that the first did not have the partition for, as long as its leader still leads
+     * @param records the records that led from one image to the other; empty if the second was loaded as a snapshot. A
+     *     partition that the first image lacks then counts too, if its unclean leader still leads
      */
     public static List<UncleanElection> between(
             ClusterImage before, ClusterImage now, Optional<List<MetadataRecord>> records) {
@@ -60,7 +61,7 @@ public record UncleanElection(PartitionId partition, String topic, PartitionImag
         return state.isReplica(broker);
     }
 
-    /** One sentence with the values that matter. */
+    /** Returns the warning to log. */
     public String describe() {
         return "UNCLEAN LEADER ELECTION: " + topic + "-" + partition.partition() + " is led by broker " + state.leader()
                 + " in epoch " + state.leaderEpoch() + ", which was neither in the ISR nor eligible;"

@@ -16,12 +16,12 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Spreads preferred leaders over the brokers, by the order of replicas alone, so that no byte moves for it: first of
- * each topic, then of all topics together without undoing the first. Both end with a difference of at most one where
- * the replicas are as even as that. Pure; for one use.
+ * Spreads preferred leaders evenly over the brokers of a reassignment plan. It only reorders replica lists, so no data
+ * moves. It balances each topic first, and then all topics together without undoing that. Leader counts end up at most
+ * one apart, if the replicas are that even. Pure; used once.
  *
- * <p>Leadership goes from a broker with too much to one with too little along the shortest way over others, each of
- * which passes on as much as it gets: augmenting paths, as for a flow in a network.
+ * <p>A leadership moves from an overloaded broker to an underloaded one along a shortest augmenting path, as in a
+ * network flow.
  */
 final class LeaderSpread {
     private final SortedMap<TopicPartition, List<Integer>> plan;
@@ -30,23 +30,23 @@ final class LeaderSpread {
     private final SortedSet<String> topics = new TreeSet<>();
     private final SortedMap<String, Range> ranges = new TreeMap<>();
 
-    /** A broker within a topic; without topic, within all. */
+    /** A node of the flow graph: a broker within one topic, or across all topics if the topic is null. */
     private record Place(String topic, int broker) {
         static Place overall(int broker) {
             return new Place(null, broker);
         }
     }
 
-    /** A step to another place, along which the leadership of a partition goes, or none. */
+    /** An edge to another node, with the partition whose leadership moves along it, or null. */
     private record Step(Place to, TopicPartition handedOver) {}
 
     /** The fewest and the most partitions of a topic that a broker leads. */
     private record Range(int least, int most) {}
 
     /**
-     * For a plan whose lists are put in order.
+     * Creates a balancer that reorders the plan's replica lists in place.
      *
-     * @param plan its lists can be changed
+     * @param plan must have mutable lists
      */
     LeaderSpread(SortedMap<TopicPartition, List<Integer>> plan, SortedSet<Integer> brokers) {
         this.plan = plan;
@@ -85,7 +85,7 @@ final class LeaderSpread {
         }
     }
 
-    /** Takes one leadership from a place to one that has two less; false where none can be reached. */
+    /** Moves one leadership to a node that has at least two fewer. Returns false if no such node is reachable. */
     private boolean shift(Place from, Function<Place, List<Step>> steps) {
         Predicate<Place> isGoal =
                 place -> (place.topic() == null) == (from.topic() == null) && load(place) <= load(from) - 2;
@@ -118,7 +118,7 @@ final class LeaderSpread {
         }
     }
 
-    /** The possible hand-overs of the partitions led here to their other replicas. */
+    /** Returns the possible transfers of this node's leaderships to other replicas. */
     private List<Step> handOvers(Place place) {
         List<Step> steps = new ArrayList<>();
         for (TopicPartition partition : led.getOrDefault(place, new TreeSet<>())) {
@@ -129,7 +129,9 @@ final class LeaderSpread {
         return steps;
     }
 
-    /** From a broker to any of its topics that it may lead less of, and back from where it may lead more. */
+    /**
+     * Returns the edges for balancing across topics. They keep each broker's leader count within each topic's range.
+     */
     private List<Step> stepsAcross(Place place) {
         if (place.topic() == null) {
             return topics.stream()

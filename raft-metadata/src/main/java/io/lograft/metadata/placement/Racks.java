@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * The rule for racks: a replica goes to a rack that has the fewest other replicas of its partition. Brokers without a
- * rack count as one rack.
+ * The rack-awareness rule of replica placement: a replica goes to a rack that has the fewest other replicas of its
+ * partition. Brokers without a rack count as one rack.
  *
  * @param <B> the id of a broker
  */
@@ -25,7 +25,10 @@ public record Racks<B>(Function<B, String> rackOf) {
         return Comparator.comparingInt(broker -> count(replicas, broker));
     }
 
-    /** How many fewer replicas share a rack with one that moves. The rule asks for the move above 0, and bars it below. */
+    /**
+     * Returns how many fewer replicas would share a rack with the moved one. The rule requires the move if this is
+     * positive, and forbids it if negative.
+     */
     public int gain(List<B> replicas, B from, B to) {
         return rackOf.apply(from).equals(rackOf.apply(to)) ? 0 : count(replicas, from) - 1 - count(replicas, to);
     }

@@ -3,7 +3,7 @@ package io.lograft.metadata.placement;
 import java.util.HashMap;
 import java.util.Map;
 
-/** How many replicas each broker has while a plan is made, of each topic and in all. */
+/** Counts each broker's replicas, per topic and in total, while a reassignment is planned. */
 final class ReplicaCounts {
     private final Map<Integer, Integer> all = new HashMap<>();
     private final Map<String, Map<Integer, Integer>> ofTopic = new HashMap<>();

@@ -17,12 +17,13 @@ import java.util.function.BiPredicate;
 import java.util.function.ToIntFunction;
 
 /**
- * Spreads replicas over brokers. {@linkplain Racks Racks} come first. Then, of each topic and of all together, no broker
- * has more than one replica more than another of its rack, and replicas cross racks where that evens out brokers and
- * the rule allows it. A replica that need not move for that stays where it is, also in the order of its partition.
+ * Plans a reassignment that spreads replicas evenly over brokers, for {@code partition reassign plan}.
+ * {@linkplain Racks Rack awareness} has priority. Within a rack, the brokers' replica counts end up at most one apart,
+ * per topic and in total. A replica moves to another rack if that evens out the brokers and the rack rule allows it.
+ * All other replicas keep their broker and their position in the replica list.
  *
- * <p>Why it ends even within a rack: a broker with two replicas of a topic more than another has one in a partition that
- * the other is not in; and where topics are even, a broker with two more in all has one more in some topic.
+ * <p>A rack can always be evened out. A broker with two more replicas of a topic than another has a partition that the
+ * other lacks. Once topics are even, a broker with two more in total has one more in some topic.
  */
 public final class ReplicaSpread {
     private static final int NO_BROKER = -1;
@@ -74,7 +75,7 @@ public final class ReplicaSpread {
         return spread;
     }
 
-    /** Leaves places for those that may not stay, as far as there are too few others. */
+    /** Keeps the replicas whose brokers are allowed, and leaves empty slots until there are {@code count}. */
     private void keep(TopicPartition partition, List<Integer> now, int count) {
         List<Integer> places = new ArrayList<>();
         now.forEach(broker -> places.add(brokers.contains(broker) ? broker : NO_BROKER));
@@ -88,7 +89,7 @@ public final class ReplicaSpread {
                 .forEach(broker -> counts.add(partition.topic(), broker, 1));
     }
 
-    /** Takes replicas from where most are; the first, which leads, is not among them. */
+    /** Drops surplus replicas from the most loaded racks and brokers. It never drops the preferred leader. */
     private void shrink(TopicPartition partition, int count) {
         List<Integer> places = spread.get(partition);
         while (places.size() > count) {
@@ -175,7 +176,10 @@ public final class ReplicaSpread {
         return false;
     }
 
-    /** Moves a replica of the topic if the racks allow it: best one that moves anyway, or comes home, or does not lead. */
+    /**
+     * Moves one replica of the topic if the rack rule allows it. It prefers a replica that moves anyway, then one that
+     * returns to its current broker, then a follower.
+     */
     private boolean move(String topic, Integer from, Integer to) {
         Optional<TopicPartition> chosen = partitions.get(topic).stream()
                 .filter(partition -> {

@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Where the replicas of a new topic go. The partitions go round the live brokers, so that a topic's leaders and
- * replicas are spread evenly (no two brokers differ by more than one leader); the round starts at the broker that is
- * the preferred leader of the fewest partitions, so that many small topics are spread evenly, too; the distance from
- * leader to followers grows with each round, so that the followers of one broker are not always the same. A follower is
- * skipped if another one is in a {@linkplain Racks rack} with fewer replicas of the partition.
+ * Assigns the replicas of new partitions to live brokers, round robin, so that a topic's leader counts differ by at
+ * most one.
+ *
+ * <p>The round starts at the broker that is the preferred leader of the fewest partitions, which also spreads many
+ * small topics. The distance from leader to followers grows with each round, so that a broker does not always have the
+ * same followers. A follower is skipped if another one is in a {@linkplain Racks rack} with fewer replicas of the
+ * partition.
  */
 public final class TopicPlacement {
     private TopicPlacement() {}

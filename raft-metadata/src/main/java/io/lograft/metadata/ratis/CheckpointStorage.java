@@ -23,11 +23,11 @@ import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 
 /**
- * Checkpoints of the store as Ratis snapshots: directories {@code sm/ckpt.<term>_<index>/}. When Ratis installs one
- * from another voter it replaces the whole of {@code sm/}, and leaves a {@code .md5} file beside each file, which are
- * not part of the checkpoint.
+ * Stores RocksDB checkpoints of the metadata store as Raft snapshots, in the directories
+ * {@code sm/ckpt.<term>_<index>/}. When Ratis installs a snapshot from another voter, it replaces all of {@code sm/},
+ * and adds {@code .md5} files that are not part of the checkpoint.
  *
- * <p>{@link #getLatestSnapshot} may be called on any thread; the rest on Ratis' apply thread.
+ * <p>Any thread may call {@link #getLatestSnapshot}. The other methods run on the Ratis apply thread.
  */
 final class CheckpointStorage implements StateMachineStorage {
     private static final Pattern NAME = Pattern.compile("ckpt\\.(\\d+)_(\\d+)");
@@ -51,8 +51,9 @@ final class CheckpointStorage implements StateMachineStorage {
     }
 
     /**
-     * The checkpoints on disk, oldest first. One of index 0 has nothing, as the first entry is always Ratis' own, and
-     * may be that of a leader that failed: a voter that counted it would refuse the entry that its quorum has there.
+     * Returns the checkpoints on disk, oldest first, ignoring one at index 0. That one is empty, because the first
+     * entry is internal to Ratis. It may come from a failed leader, and a voter that kept it would reject the quorum's
+     * entry at that index.
      */
     private List<Path> checkpoints() throws IOException {
         if (!Files.isDirectory(dir)) {
@@ -103,7 +104,7 @@ final class CheckpointStorage implements StateMachineStorage {
         return info == null ? null : info.getTermIndex();
     }
 
-    /** Makes a checkpoint of the store's present state, complete under its name or not there at all. */
+    /** Atomically creates a checkpoint of the store's current state. */
     void make(MetadataStore store) throws IOException {
         MetadataStore.Position position = store.position();
         Path target = dir.resolve(nameOf(position));
@@ -123,10 +124,7 @@ final class CheckpointStorage implements StateMachineStorage {
         return "ckpt." + position.term() + "_" + position.index();
     }
 
-    /**
-     * Brings to the disk the files that Ratis has received of another voter's checkpoint, which it leaves in the page
-     * cache.
-     */
+    /** Fsyncs the checkpoint files received from another voter, which Ratis leaves in the page cache. */
     void forceReceived() throws IOException {
         forceTree(raft.getTmpDir().toPath());
     }
@@ -174,7 +172,7 @@ final class CheckpointStorage implements StateMachineStorage {
         }
     }
 
-    /** Also for a directory, whose names are then made durable. */
+    /** Fsyncs a file, or a directory's entries. */
     private static void force(Path path) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             channel.force(true);

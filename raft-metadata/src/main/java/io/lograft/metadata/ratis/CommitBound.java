@@ -3,15 +3,13 @@ package io.lograft.metadata.ratis;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 
 /**
- * Keeps a follower from counting an entry as committed that its leader may not have.
+ * Works around a Ratis bug by capping the commit index of an AppendEntries request, so that a follower never commits an
+ * entry that its leader may not have. Stateless.
  *
- * <p>A leader leaves out the entry before those it sends where there is none, and in each heartbeat while appends are
- * under way. Ratis 3.3.0 takes such a request for one that begins behind index 0, and so one entry more than it vouches
- * for as the leader's. A follower with the first entry of a leader that failed at once then holds on to it as
- * committed, and refuses for ever the entry that the next leader has there. The commit index is lowered here to the
- * index that the request vouches for.
- *
- * <p>Stateless.
+ * <p>A leader omits the previous entry if there is none, and in heartbeats while appends are in flight. Ratis 3.3.0
+ * treats such a request as starting after index 0, so it trusts one more entry than the request confirms. A follower
+ * that holds the first entry of a failed leader then commits it, and rejects the next leader's entry at that index
+ * forever.
  */
 final class CommitBound {
     private CommitBound() {}

@@ -4,15 +4,18 @@ import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
 import java.util.List;
 
-/** Hears of every change as it is applied, in order. Called on Ratis' apply thread: must not block. */
+/**
+ * Is notified of each committed metadata change as this voter applies it, in order. It runs on the Ratis apply thread,
+ * and must not block.
+ */
 public interface CommittedListener {
 
     /**
-     * One command's change.
+     * Called after a command has changed the metadata.
      *
-     * @param index log index of the command, the image's index from now on
-     * @param previousIndex index of the image before
-     * @param image the state with the change
+     * @param index the log index of the command, and of the new image
+     * @param previousIndex the index of the previous image
+     * @param image the state after the change
      */
     void onCommitted(long index, long previousIndex, List<MetadataRecord> records, ClusterImage image);
 

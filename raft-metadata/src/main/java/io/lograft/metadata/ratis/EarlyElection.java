@@ -34,13 +34,13 @@ final class EarlyElection {
     /** The last entry of a voter's log. */
     record LogEnd(BrokerId voter, long term, long index) {}
 
-    /** Another voter's answer to the request for a pre-vote, with the term that it is in. */
+    /** Another voter's response to a pre-vote request, with its current term. */
     record PreVote(LogEnd log, long term, boolean isGranted) {}
 
-    /** A doubt about the leader of a term, which lasts until {@code endMs} at most. */
+    /** A suspicion that the leader of a term has died. It expires at {@code endMs}. */
     record Suspicion(long number, long term, long endMs) {}
 
-    /** What follows from one round of pre-votes. */
+    /** The action to take after one round of pre-votes. */
     enum Step {
         STAND,
         ASK_AGAIN,
@@ -62,7 +62,10 @@ final class EarlyElection {
 
     private long suspicionCount;
 
-    /** A suspicion lasts for {@code patienceMs}. After that the election timeout is as quick. */
+    /**
+     * Creates the state machine. A suspicion expires after {@code patienceMs}, when the normal election timeout is just
+     * as fast.
+     */
     EarlyElection(long patienceMs) {
         this.patienceMs = patienceMs;
     }
@@ -75,7 +78,7 @@ final class EarlyElection {
         }
     }
 
-    /** A stream of this term's leader has ended. Returns the suspicion to look into, if it is a new one. */
+    /** Handles the end of a stream from this term's leader. Returns the suspicion to investigate, if it is new. */
     Optional<Suspicion> streamEnded(long term, long nowMs) {
         if (state != State.TRUSTING && isOpen(suspicion, nowMs) && suspicion.term() >= term) {
             return Optional.empty();
@@ -85,7 +88,7 @@ final class EarlyElection {
         return Optional.of(suspicion);
     }
 
-    /** False once the leader was heard again, or the patience is over. */
+    /** Returns false once the leader has been heard again, or the suspicion has expired. */
     boolean isOpen(Suspicion doubt, long nowMs) {
         return doubt.equals(suspicion) && nowMs < doubt.endMs();
     }
@@ -103,10 +106,10 @@ final class EarlyElection {
     }
 
     /**
-     * Judges a round of pre-votes.
+     * Evaluates a round of pre-votes.
      *
      * @param voterCount all voters, including this one and the leader
-     * @param answers of the voters that have answered
+     * @param answers the responses received
      */
     Step judge(Suspicion doubt, LogEnd own, int voterCount, List<PreVote> answers, long nowMs) {
         boolean isOvertaken = answers.stream()

@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The shell of {@link EarlyElection}. It probes the port of a suspected leader, asks the other voters for their
- * pre-votes, and has Ratis start the election. Safe for use by several threads; each suspicion is looked into on a thread
- * of its own.
+ * Starts a Raft election early when the controller's process has ended. It is the shell of {@link EarlyElection}: it
+ * probes the suspected leader's port, requests pre-votes, and has Ratis start the election. Thread-safe; each suspicion
+ * is investigated on its own thread.
  */
 final class EarlyElectionRuntime implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EarlyElectionRuntime.class);
@@ -182,7 +182,7 @@ final class EarlyElectionRuntime implements AutoCloseable {
         }
     }
 
-    /** Sleeps, and returns the length of the next pause. */
+    /** Sleeps, and returns the next backoff. */
     private static long pause(long pauseMs) throws InterruptedException {
         TimeUnit.MILLISECONDS.sleep(pauseMs);
         return PAUSES.afterMs(pauseMs);

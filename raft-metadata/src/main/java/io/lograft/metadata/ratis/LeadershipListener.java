@@ -1,26 +1,27 @@
 package io.lograft.metadata.ratis;
 
 /**
- * Receives the changes of this voter's role and of the quorum. Calls come from one thread, but for {@link
- * #serverStopped}, and must not block. The calls about becoming and having been the controller alternate.
+ * Is notified when this voter becomes or stops being the controller, and when the set of voters changes. Gains and
+ * losses of leadership strictly alternate. All methods except {@link #serverStopped} are called on one thread. None may
+ * block.
  */
 public interface LeadershipListener {
 
     /** This voter leads under the term, has applied all that precedes it, and the cluster has its id. */
     void becameController(long term);
 
-    /** This voter does not lead any more; it may learn so late. */
+    /** Called when this voter is no longer the controller, possibly some time after it was deposed. */
     void lostController();
 
     /**
-     * While it is the controller: these are the voters, and no change of them is under way. Told at the start, too,
-     * before {@link #becameController}.
+     * Called on the controller with the current voters, when no voter change is in progress. Also called just before
+     * {@link #becameController}.
      */
     void votersChanged(VoterSet voters);
 
     /**
-     * The Raft server has stopped by itself: this voter was removed from the quorum, or its process had stood still for
-     * so long that it does not trust itself. From any thread, at most once.
+     * Called when the Raft server has stopped itself, because this voter was removed from the quorum or its process was
+     * paused for too long. Called at most once, on any thread.
      */
     void serverStopped();
 }

@@ -14,12 +14,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns Ratis' notices, which come from several threads in no certain order, into the calls of {@link
- * LeadershipListener}: each notice, and a timer, make it look at the server's present state. Also writes the periodic
- * empty command and triggers the periodic checkpoint, has the first controller form the cluster, reconnects to voters
- * that are silent, and ends a leadership whose disk hangs.
+ * Monitors this voter's Raft role, and reports changes to the {@link LeadershipListener}. Ratis notifications arrive on
+ * several threads in any order, so each of them, and a timer, only triggers a check of the server's current state.
  *
- * <p>Owned by: its own thread; {@link #checkSoon} and {@link #isController} may be called on any.
+ * <p>It also writes the periodic no-op, triggers checkpoints, forms the cluster on the first controller, reconnects to
+ * silent voters, and gives up leadership if the local disk hangs.
+ *
+ * <p>Owned by: its own thread. Any thread may call {@link #checkSoon} and {@link #isController}.
  */
 final class LeadershipWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipWatch.class);
@@ -34,7 +35,7 @@ final class LeadershipWatch implements AutoCloseable {
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("metadata-leadership").daemon(true).factory());
 
-    /** The term that the listener was told of, {@link #NO_TERM} for none. */
+    /** The term last reported to the listener, or {@link #NO_TERM}. */
     private volatile long term = NO_TERM;
 
     private volatile boolean isStarted;
@@ -51,7 +52,7 @@ final class LeadershipWatch implements AutoCloseable {
         this.timings = timings;
     }
 
-    /** {@code connectFollowers} is run now and then, and must not block. */
+    /** Starts the periodic tasks, including {@code connectFollowers}, which must not block. */
     void start(Runnable connectFollowers) {
         isStarted = true;
         leaderSeenMs = nowMs();
@@ -83,7 +84,7 @@ final class LeadershipWatch implements AutoCloseable {
         return term != NO_TERM;
     }
 
-    /** Something about leadership may have changed. */
+    /** Schedules a check, because leadership may have changed. */
     void checkSoon() {
         if (!isStarted) {
             return;
@@ -127,7 +128,10 @@ final class LeadershipWatch implements AutoCloseable {
         }
     }
 
-    /** On a thread of its own, as this and the closing of a connection that was cut take seconds. */
+    /**
+     * Probes a silent voter, and reconnects if needed. It runs on its own thread, because probing and closing a dead
+     * connection take seconds.
+     */
     private void tryPort(RaftView raft, RaftPeerId silent) {
         boolean isReached = raft.voter(silent).map(VoterPort::isReached).orElse(false);
         try {
@@ -158,7 +162,7 @@ final class LeadershipWatch implements AutoCloseable {
     }
 
     private void publishVoters() {
-        // With a new index although the voters are the same: one that was removed compares it with its own.
+        // A new index is published even if the voters are unchanged, because a removed voter compares it with its own.
         quorum.raft()
                 .settledVoters()
                 .filter(voters -> !voters.equals(toldVoters))

@@ -7,17 +7,17 @@ import java.util.Map;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * Decides which voters need a new connection. Ratis' connections have no keepalive: where the network was cut, TCP
- * tries them again only after about as long as the cut has lasted, up to two minutes. So the port of a silent voter is
- * tried with a connection of its own, again and again.
+ * Decides when to reconnect to a silent voter of the metadata quorum. Ratis connections have no keepalive, so after a
+ * network outage TCP retries only after about as long as the outage lasted, up to two minutes. A silent voter's port is
+ * therefore probed repeatedly on a separate connection.
  *
  * <pre>
- * the leader            hears each voter several times a second; a voter counts as silent since it was last heard
- * another voter         needs the others when there is no leader; those that ask for its vote then are not silent
+ * on the leader         each voter responds several times a second, and is silent since its last response
+ * on another voter      silence matters only without a leader; a voter that requests a vote is not silent
  *
- * the port was out of reach and is back      a new connection, at once
- * it can be reached, the voter is silent     it is more likely slow than disconnected, and would have to begin again:
- *                                            a new connection after ten seconds, and then after twice as long each time
+ * the port was unreachable and is back       reconnect at once
+ * the port is reachable, the voter silent    it is more likely slow than disconnected, and would have to start over:
+ *                                            reconnect after ten seconds, and double that each time
  * </pre>
  *
  * <p>Pure; times are monotonic milliseconds. Owned by: leadership thread.
@@ -42,9 +42,9 @@ final class LostConnections {
     private final Map<RaftPeerId, Track> silent = new HashMap<>();
 
     /**
-     * The voters whose ports are to be tried; {@link #recordAttempt} is to be called for each.
+     * Returns the voters whose ports should be probed. Call {@link #recordAttempt} for each.
      *
-     * @param silencesMs of each other voter whose silence means something, how long it has lasted
+     * @param silencesMs how long each voter that should be responding has been silent
      */
     List<RaftPeerId> observe(Map<RaftPeerId, Long> silencesMs, long nowMs) {
         silent.keySet().removeIf(voter -> silencesMs.getOrDefault(voter, 0L) < SILENT_MS);

@@ -22,11 +22,14 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipException;
 
-/** The metadata of one moment, outside any quorum. As bytes they are one gzip stream, whose checksum finds damage. */
+/**
+ * A point-in-time backup of the cluster metadata, independent of any quorum. It is serialized as one gzip stream, whose
+ * checksum detects corruption.
+ */
 public record MetadataBackup(ClusterImage image, long timeMs) {
     private static final String MAGIC = "lograft metadata 1";
 
-    /** The form that {@link #read} takes. */
+    /** Serializes the backup for {@link #read}. */
     public byte[] toBytes() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(new GZIPOutputStream(bytes)))) {
@@ -53,7 +56,7 @@ public record MetadataBackup(ClusterImage image, long timeMs) {
         }
     }
 
-    /** The same for bytes from elsewhere; the name is for messages. */
+    /** Reads a backup from a stream. The name is used in error messages. */
     public static MetadataBackup read(String name, InputStream raw) throws IOException {
         try (DataInputStream in = new DataInputStream(new BufferedInputStream(new GZIPInputStream(raw)))) {
             if (!in.readUTF().equals(MAGIC)) {

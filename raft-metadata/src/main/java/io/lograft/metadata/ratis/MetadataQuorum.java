@@ -45,8 +45,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This broker's voter in the metadata quorum. Commands are accepted where this voter is the controller; the image can
- * be read everywhere, but trails elsewhere.
+ * Runs this broker's voter in the Raft metadata quorum. It accepts commands while this voter is the controller. The
+ * metadata image can be read on any voter, but may lag on followers.
  *
  * <pre>{@code
  * QuorumDirectory directory = QuorumDirectory.open(config.dir(), config.self().broker());
@@ -54,14 +54,14 @@ import org.slf4j.LoggerFactory;
  * CommandReply reply = quorum.submit(new MetadataCommand.NoOp()).join();
  * }</pre>
  *
- * <p>Safe for use by several threads; nothing blocks but {@link #start} and {@link #close}.
+ * <p>Thread-safe. Only {@link #start} and {@link #close} block.
  */
 public final class MetadataQuorum implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataQuorum.class);
     /** The limit for one command; a larger change has to be split. */
     public static final int COMMAND_BYTES_MAX = QuorumProperties.COMMAND_BYTES_MAX;
 
-    /** How long one successor may take; the next may do better. */
+    /** The timeout of a leadership transfer to one voter, after which the next is tried. */
     private static final long HAND_OVER_TRY_MS = 1_500;
 
     private static final long LOG_FAILED_HAND_OVER_MS = 1_000;
@@ -204,10 +204,10 @@ public final class MetadataQuorum implements AutoCloseable {
     }
 
     /**
-     * Hands a command to the quorum. The reply comes once it is committed and applied here. Refusals of the quorum
-     * itself are replies, too: NOT_CONTROLLER (nothing was written), CONTROLLER_UNAVAILABLE (the same, soon again),
-     * BUSY, INVALID_REQUEST (above {@link #COMMAND_BYTES_MAX}), OUTCOME_UNKNOWN (leadership was lost or time ran out
-     * before the outcome was known).
+     * Submits a command, and completes once it is committed and applied locally. Failures of the quorum are replies
+     * too: NOT_CONTROLLER (nothing was written), CONTROLLER_UNAVAILABLE (nothing was written; retry soon), BUSY,
+     * INVALID_REQUEST (larger than {@link #COMMAND_BYTES_MAX}) and OUTCOME_UNKNOWN (leadership was lost, or the command
+     * timed out).
      */
     public CompletableFuture<CommandReply> submit(MetadataCommand command) {
         if (!raft().isLeader()) {
@@ -280,7 +280,7 @@ public final class MetadataQuorum implements AutoCloseable {
         return switch (cause) {
             case LeaderNotReadyException notReady ->
                 CommandReply.refused(ErrorCode.CONTROLLER_UNAVAILABLE, "the controller is not ready yet");
-            // Ratis says the same where the entry is in the log already.
+            // Ratis also throws this when the entry is already in the log.
             case ResourceUnavailableException full
             when String.valueOf(full.getMessage()).contains("add a pending write request") ->
                 CommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "the controller lost track of the command");
@@ -339,7 +339,7 @@ public final class MetadataQuorum implements AutoCloseable {
         return formation;
     }
 
-    /** The voters of now, as far as this one knows. */
+    /** Returns the current voters, as far as this voter knows. */
     public VoterSet voters() {
         return raft().voters();
     }
@@ -350,8 +350,8 @@ public final class MetadataQuorum implements AutoCloseable {
     }
 
     /**
-     * Asks another voter to take over: the most advanced of those that answer, then the next. The future says whether
-     * one did within the time; where there is no other voter, it says no at once.
+     * Transfers leadership to another voter, trying responsive voters with the longest log first. Completes with
+     * whether one took over in time, and with false at once if there is none.
      */
     public CompletableFuture<Boolean> handOver(long timeoutMs) {
         if (!raft().isLeader()) {
@@ -378,7 +378,7 @@ public final class MetadataQuorum implements AutoCloseable {
         return admin.stepDown(timeoutMs);
     }
 
-    /** Makes this voter the leader. The reply is OK once it leads; VOTER_NOT_CAUGHT_UP where it did not in time. */
+    /** Transfers leadership to the given voter. The reply is OK once it leads, or VOTER_NOT_CAUGHT_UP on timeout. */
     public CompletableFuture<CommandReply> transferTo(Voter voter, long timeoutMs) {
         return admin.transferTo(voter, timeoutMs);
     }

@@ -25,8 +25,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
 /**
- * Reads the files of a voter without being one: nothing is locked, nothing is written, so a live voter may own them.
- * Its writes meanwhile may make a read fail, which the next one gets over. Stateless.
+ * Reads a voter's Raft log and RocksDB store directly from disk. It takes no locks and writes nothing, so the voter may
+ * be running. A concurrent write may make a read fail, in which case it can be retried. Stateless.
  */
 public final class MetadataReader {
     private static final SizeInBytes ENTRY_BYTES_MAX = SizeInBytes.valueOf("64MB");
@@ -50,7 +50,10 @@ public final class MetadataReader {
     /** A record of the store, or of a checkpoint of it. */
     public record StoredRecord(String type, String text) {}
 
-    /** How far a store is: term and index of the entry applied last, and of the one that last changed something. */
+    /**
+     * The term and index of the last entry that a store has applied, and the index of the last one that changed
+     * something.
+     */
     public record StorePosition(long term, long index, long imageIndex) {}
 
     /** True for the name of a file of the Raft log. */

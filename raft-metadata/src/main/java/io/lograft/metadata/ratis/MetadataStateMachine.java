@@ -37,15 +37,16 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.LifeCycle;
 
 /**
- * Applies the Raft log: decodes each command, has it decided, writes the changes to the store and the image, and
- * encodes the reply. Every voter comes to the same state, as decisions depend on the command and the image alone.
+ * The Raft state machine of the metadata quorum. For each log entry it decodes the command, decides it, writes the
+ * resulting records to the store and the image, and encodes the reply. All voters reach the same state, because a
+ * decision depends only on the command and the image.
  *
- * <p>Entries that the store already has (after a crash Ratis replays from the last checkpoint) are skipped. Any failure
- * here means that state is corrupt or cannot be kept: the fatal handler ends the process, and nothing more is applied;
- * an entry is never skipped over.
+ * <p>After a crash, Ratis replays from the last checkpoint, and entries that the store already has are ignored. Any
+ * failure means that the state is corrupt or cannot be stored. A failed entry is never skipped: nothing more is
+ * applied, and the fatal handler ends the process.
  *
- * <p>Methods are called by Ratis: {@code apply…} and {@code takeSnapshot} by its one apply thread, {@code pause} by a
- * network thread, hence the lock around the store.
+ * <p>Ratis calls {@code apply…} and {@code takeSnapshot} on its apply thread, but {@code pause} on a network thread, so
+ * the store needs a lock.
  */
 final class MetadataStateMachine extends BaseStateMachine {
 
@@ -125,8 +126,8 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
 
     /**
-     * A store that a power cut has damaged is made again: of the newest checkpoint, or of nothing where there is none
-     * yet. The Raft log has all that follows.
+     * Opens the store. If a power loss has damaged it, it is recreated from the newest checkpoint, or empty if there is
+     * none. The Raft log has all later entries.
      */
     private MetadataStore openStore(TermIndex checkpoint) throws IOException {
         try {

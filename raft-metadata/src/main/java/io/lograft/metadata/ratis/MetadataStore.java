@@ -19,9 +19,9 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * The metadata on disk of one voter: each record under its key, and how far the Raft log is applied, always changed in
- * one write batch. The write-ahead log of RocksDB is not fsynced: a power cut may lose a tail, which the Raft log then
- * applies again, since it is purged only up to a checkpoint.
+ * A voter's RocksDB store of the cluster metadata. It holds each record under its key, and the applied Raft position,
+ * which are always updated in one write batch. RocksDB's write-ahead log is not fsynced. If a power loss drops its
+ * tail, those entries are replayed from the Raft log, which is purged only up to a checkpoint.
  *
  * <p>Owned by: Ratis' apply thread, and the thread that starts or closes the server.
  */
@@ -33,7 +33,7 @@ final class MetadataStore implements AutoCloseable {
     private static final int WRITE_BUFFER_BYTES = 4 << 20;
 
     /**
-     * How far the store is.
+     * How much of the Raft log the store has applied.
      *
      * @param term of the last entry applied
      * @param index of the last entry applied, -1 for none

@@ -9,8 +9,9 @@ import org.apache.ratis.thirdparty.io.netty.channel.epoll.EpollServerSocketChann
 import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioServerSocketChannel;
 
 /**
- * Pauses the Raft port while its workers are behind. Ratis accepts connections on a thread of its own, which could use up
- * the process's descriptors before a worker has shown them to the {@link VoterAdmission}. Owned by: the accepting thread.
+ * Stops accepting connections on the Raft port while the worker threads are behind. Ratis accepts on a separate thread,
+ * which could exhaust the file descriptors before {@link VoterAdmission} has checked the connections. Owned by: the
+ * accepting thread.
  */
 final class PacedAccepts extends ChannelInboundHandlerAdapter {
     private static final int UNSEEN_MAX = 8;

@@ -24,14 +24,14 @@ public record QuorumConfig(
         Optional<VoterTls> tls) {
 
     /**
-     * Sizes.
+     * The size limits of the quorum.
      *
-     * @param snapshotEntries a checkpoint is made after this many commands
-     * @param segmentBytesMax size of one file of the Raft log; whole files are purged
-     * @param inFlightMax how many submitted commands may wait for their outcome; more are answered BUSY
+     * @param snapshotEntries a checkpoint is created after this many commands
+     * @param segmentBytesMax the size of one Raft log segment; only whole segments are purged
+     * @param inFlightMax how many submitted commands may be pending; further ones get BUSY
      */
     public record Limits(int snapshotEntries, int segmentBytesMax, int inFlightMax) {
-        /** As in a broker without configuration. */
+        /** The default limits. */
         public static final Limits STANDARD = new Limits(20_000, 4 << 20, 1_024);
     }
 
@@ -41,7 +41,7 @@ public record QuorumConfig(
                 .toList();
     }
 
-    /** For a port that is open to all. */
+    /** Creates a configuration without TLS. */
     public QuorumConfig(
             VoterAddress self,
             List<VoterAddress> voters,
@@ -52,12 +52,12 @@ public record QuorumConfig(
         this(self, voters, dir, bindHost, timings, limits, Optional.empty());
     }
 
-    /** The same with a guarded port. */
+    /** Returns a copy that secures the Raft port with TLS. */
     public QuorumConfig securedBy(VoterTls guard) {
         return new QuorumConfig(self, voters, dir, bindHost, timings, limits, Optional.of(guard));
     }
 
-    /** The usual values, for a broker that the configuration names as a voter. */
+    /** Returns the default configuration for a broker that is one of these voters. */
     public static QuorumConfig of(BrokerId self, List<VoterAddress> voters, Path dir, String bindHost) {
         VoterAddress own = voters.stream()
                 .filter(voter -> voter.broker().equals(self))
@@ -66,13 +66,13 @@ public record QuorumConfig(
         return of(own, voters, dir, bindHost);
     }
 
-    /** The usual values, with the timings that fit the number of voters. */
+    /** Returns the default configuration, with timings that suit the number of voters. */
     public static QuorumConfig of(VoterAddress self, List<VoterAddress> voters, Path dir, String bindHost) {
         QuorumTimings timings = voters.size() == 1 ? QuorumTimings.single() : QuorumTimings.several();
         return new QuorumConfig(self, voters, dir, bindHost, timings, Limits.STANDARD);
     }
 
-    /** The same in another directory. */
+    /** Returns a copy with another metadata directory. */
     public QuorumConfig in(Path otherDir) {
         return new QuorumConfig(self, voters, otherDir, bindHost, timings, limits, tls);
     }

@@ -26,11 +26,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The metadata directory of a voter and its {@code meta.properties}: broker id, the directory's own random id, and once
- * it belongs to a quorum the voters that this was formed of, with their directory ids. The file tells a voter that it
- * has voted before: Ratis itself would silently start over in an empty directory.
+ * A voter's metadata directory and its {@code meta.properties}. That file holds the broker id, a random directory id
+ * and, once the voter belongs to a quorum, the initial voters with their directory ids. It also records that the voter
+ * has voted, because Ratis would silently start over in an empty directory.
  *
- * <p>Owned by: the thread that starts the voter; reads may come from any.
+ * <p>Owned by: the thread that starts the voter. Any thread may read.
  */
 public final class QuorumDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumDirectory.class);
@@ -182,10 +182,12 @@ public final class QuorumDirectory {
     }
 
     /**
-     * Gives the metadata a directory of their own where they lie in a log directory. A log directory has a file of the
-     * same name, which took the place of this one's there; the lost content is in the configuration of the Raft group,
-     * but for the ends of the directories' ids, for which the id of the group stands. Does nothing where there are
-     * none; can be repeated where it was interrupted.
+     * Moves the quorum's files out of a log directory into their own directory. Does nothing if there are none, and can
+     * be repeated after an interruption.
+     *
+     * <p>The log directory's {@code meta.properties} may have overwritten the voter's. That file is then rebuilt from
+     * the Raft configuration. The configuration has only prefixes of the directory ids, so the group id is stored
+     * instead of being derived.
      */
     public static void moveOut(Path logDir, Path dir, BrokerId broker) throws IOException {
         boolean isOwnFile = isOurs(logDir.resolve(FILE));
@@ -198,7 +200,7 @@ public final class QuorumDirectory {
         } else if (!Files.exists(dir.resolve(FILE))) {
             new QuorumDirectory(dir, broker, Optional.empty(), contentOf(logDir.resolve(RAFT), broker)).store();
         }
-        // The Raft log last: as long as it is there this is not done.
+        // The Raft log moves last, because its presence marks the move as unfinished.
         for (String name : List.of(RETIRED, STORE, RAFT)) {
             if (Files.exists(logDir.resolve(name))) {
                 Files.move(logDir.resolve(name), dir.resolve(name), StandardCopyOption.ATOMIC_MOVE);
@@ -276,10 +278,7 @@ public final class QuorumDirectory {
         return content.group().orElseGet(() -> QuorumGroup.uuidOf(voters));
     }
 
-    /**
-     * Remembers durably the voters that the quorum was formed of. To be called before the first vote; later calls must
-     * agree.
-     */
+    /** Durably stores the initial voters. Call it before the first vote. Later calls must pass the same voters. */
     void form(List<Voter> voters) throws IOException {
         List<Voter> sorted = Voter.sorted(voters);
         if (content.formation().equals(sorted)) {
@@ -292,12 +291,12 @@ public final class QuorumDirectory {
         store();
     }
 
-    /** For a voter that is about to join: remembers where the controller reaches the members, which may have moved. */
+    /** Stores the controller's addresses of the members, which may have moved, before this voter joins. */
     public void expect(List<Voter> members) throws IOException {
         keep(new VoterPlaces(content.places().configured(), members));
     }
 
-    /** Takes the edited entries of {@code metadata.voters}, and remembers them durably. */
+    /** Applies edits of {@code metadata.voters} to the voters' addresses, and stores the result durably. */
     VoterPlaces place(QuorumConfig config) throws IOException {
         VoterPlaces before = content.places();
         List<Voter> members = storedMembers();
@@ -348,7 +347,7 @@ public final class QuorumDirectory {
         }
     }
 
-    /** Remembers durably that Ratis has a log and votes here, so that their absence later is noticed. */
+    /** Durably records that Ratis has a log and votes here, so that their loss is detected later. */
     void markVoted() throws IOException {
         if (!content.hasVoted()) {
             content = content.voted();
@@ -356,7 +355,7 @@ public final class QuorumDirectory {
         }
     }
 
-    /** Remembers durably that this voter is none any more: its Raft server is not started again. */
+    /** Durably records that this voter was removed, so that its Raft server is not started again. */
     public void markRemoved() throws IOException {
         content = content.removed();
         store();
@@ -370,7 +369,7 @@ public final class QuorumDirectory {
         return renew(RETIRED);
     }
 
-    /** The same below another name. */
+    /** Starts over with a new directory id, moving the old files into the given subdirectory. */
     QuorumDirectory renew(String place) throws IOException {
         Path retired = dir.resolve(place);
         CheckpointStorage.deleteTree(retired);

@@ -8,18 +8,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides whether a voter with an empty directory may start, from the other voters' reports. A quorum forms once, when
- * all voters named are up and empty. A voter that is empty later has forgotten its votes and acknowledged entries, and
- * stays outside until an operator adds it as another: one that took part in the formation would find its own directory
- * id in the others' memory of it.
+ * Bootstraps the metadata quorum: decides from the other voters' reports whether a voter with an empty directory may
+ * start. A quorum forms once, when all configured voters are up and empty.
  *
- * <p>Each voter remembers one formation for good, so two different ones can never both have a majority.
+ * <p>A voter that took part finds its directory id among the initial voters that the others report. Any other empty
+ * voter has lost its votes and acknowledged entries, and stays out until an operator adds it as a new voter. Each voter
+ * stores one set of initial voters permanently, so two different sets can never both have a majority.
  */
 public final class QuorumFormation {
-    /** Begins the reason of a voter that waits for the others to form a new quorum. */
+    /** The prefix of the status message of a voter that waits for the others to form a new quorum. */
     public static final String FORMING = "the quorum forms once all voters are up";
 
-    /** Begins the reason of a first broker that founds no cluster as long as it is alone. */
+    /** The prefix of the status message of a first broker that will not form a cluster alone. */
     public static final String AWAITS_SECOND = "waiting for a second broker of metadata.bootstrap.servers";
 
     /**
@@ -63,10 +63,10 @@ public final class QuorumFormation {
     }
 
     /**
-     * Pure.
+     * Decides whether this voter starts, waits or stays out. Pure.
      *
-     * @param configured the voters as this one is configured, itself included
-     * @param reports the answers of other voters so far
+     * @param configured the voters in the local configuration, including this one
+     * @param reports the other voters' responses so far
      */
     public static Outcome decide(Voter self, List<VoterAddress> configured, Map<BrokerId, Report> reports) {
         for (Report report : reports.values().stream()

@@ -14,9 +14,9 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * Names of the Raft group and its members. The group's id is a hash of the broker and directory ids that the quorum was
- * formed of: all voters compute the same one before the first election, and since directory ids are random, no two
- * clusters have the same. The cluster id is the same 128 bits as text.
+ * Maps voters to Ratis peers and back, and derives the Raft group id and the cluster id. The group id is a hash of the
+ * initial voters' broker and directory ids. So all voters compute the same id before the first election, and it is
+ * unique because directory ids are random. The cluster id is the same 128 bits as text.
  */
 final class QuorumGroup {
     private QuorumGroup() {}
@@ -42,7 +42,10 @@ final class QuorumGroup {
                 Voter.sorted(formation).stream().map(QuorumGroup::peer).toList());
     }
 
-    /** For a server that is no member (yet): it neither votes nor stands for election until a leader adds it. */
+    /**
+     * Returns an empty group, for a server that is not a member yet. It neither votes nor starts elections until a
+     * leader adds it.
+     */
     static RaftGroup withoutMembers(UUID uuid) {
         return RaftGroup.valueOf(RaftGroupId.valueOf(uuid));
     }

@@ -9,9 +9,9 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Ratis' settings. The defaults of Ratis are made for large clusters with much memory, and one of them is unsafe:
- * {@code append-entries.compose} can make a follower acknowledge entries that it never wrote, so it is off, and {@link
- * #check} stops the start should it ever be on.
+ * Builds the Ratis configuration of the metadata quorum. The Ratis defaults suit large clusters with much memory, and
+ * one is unsafe: {@code append-entries.compose} can make a follower acknowledge entries that it never wrote. It is
+ * turned off, and {@link #check} fails the start if it is ever on.
  */
 final class QuorumProperties {
     private static final SizeInBytes FREE_SPACE_MIN = SizeInBytes.valueOf("256KB");
@@ -25,12 +25,12 @@ final class QuorumProperties {
     private static final SizeInBytes SNAPSHOT_CHUNK_BYTES_MAX = SizeInBytes.valueOf("512KB");
 
     /**
-     * Above the number of chunks that a checkpoint has. When a voter goes away in the middle, Ratis goes on waiting for
-     * room among the chunks in flight until the timeout of all of them, so room must never be short.
+     * More than the number of chunks in a checkpoint. If a voter fails during a transfer, Ratis waits for a free slot
+     * until all chunks have timed out, so slots must never run out.
      */
     private static final int SNAPSHOT_CHUNKS_IN_FLIGHT_MAX = 256;
 
-    /** Times the number above: how long a stalled transfer of a checkpoint lasts. */
+    /** A stalled checkpoint transfer lasts this long for each chunk that may be in flight. */
     private static final int SNAPSHOT_CHUNK_TIMEOUT_MS = 100;
 
     private QuorumProperties() {}
@@ -60,7 +60,7 @@ final class QuorumProperties {
         RaftServerConfigKeys.Notification.setNoLeaderTimeout(properties, ms(15_000));
         // A leader that lost its majority for a moment may stand again soon: the others may be the slow ones.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, ms(2_000));
-        // A process that was stopped for long is to go on; the quorum has deposed it anyway.
+        // A process may continue after a long pause. The quorum has deposed it anyway.
         RaftServerConfigKeys.setCloseThreshold(properties, ms(300_000));
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, ms(120_000));
         // Reads are our barrier: confirmed by a majority each time, since a lease would trust the rate of clocks.
@@ -73,7 +73,8 @@ final class QuorumProperties {
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, false);
         RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
-        // So little, as a voter must come back on a disk that others have filled; with less its log cannot be written.
+        // The minimum is low because a voter must be able to restart on a nearly full disk. With less, its log cannot
+        // be written.
         RaftServerConfigKeys.setStorageFreeSpaceMin(properties, FREE_SPACE_MIN);
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(limits.segmentBytesMax()));
         RaftServerConfigKeys.Log.setPreallocatedSize(
@@ -83,7 +84,8 @@ final class QuorumProperties {
         RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("8MB"));
         RaftServerConfigKeys.Log.setQueueByteLimit(properties, SizeInBytes.valueOf("8MB"));
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, APPEND_BYTES_MAX);
-        // Without an end, and never longer than an election timeout: a voter that comes back is to hear of its leader.
+        // Retry forever, and more often than the election timeout, so that a returning voter hears from its leader in
+        // time.
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, "10ms,10, 150ms,1000000000");
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SNAPSHOT_CHUNK_BYTES_MAX);
     }
@@ -92,7 +94,7 @@ final class QuorumProperties {
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, snapshotEntries);
         RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(properties, false);
-        // Two, since an old one may be on its way to another voter when it would be deleted.
+        // Keep two, because the older one may still be in transfer to another voter.
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, 2);
         // A voter that is away must not keep the log from being purged; it gets a checkpoint when it is back.
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);

@@ -14,19 +14,22 @@ import java.util.Map;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
- * Founds a quorum of one voter with the metadata of a former quorum. For the directory of a broker that does not run.
+ * Recovers from the loss of the metadata quorum, by creating a new single-voter quorum from the old metadata. It works
+ * on the directory of a stopped broker.
  */
 public final class QuorumRestore {
     private static final long TERM = 1;
 
     private QuorumRestore() {}
 
-    /** All that a voter has: its store, and the entries of its log behind that, which a majority may have committed. */
+    /**
+     * Returns all metadata that a voter has: its store plus the later entries of its log, which a majority may have
+     * committed.
+     */
     public static MetadataBackup salvage(QuorumConfig config) throws IOException {
         if (!QuorumDirectory.isPresent(config.dir())) {
             throw nothingIn(config);
         }
-        // Under a name of its own, as a second try must not delete what the first one set aside.
         QuorumDirectory directory =
                 QuorumDirectory.open(config.dir(), config.self().broker());
         RaftLogFiles.cutTornEntry(directory.raftDir());
@@ -75,7 +78,7 @@ public final class QuorumRestore {
             store.write(position, MetadataStateMachine.changes(image.toRecords()));
             store.checkpoint(Files.createDirectories(group.resolve("sm")).resolve(CheckpointStorage.nameOf(position)));
         }
-        // Ratis goes on behind a checkpoint only in a directory that names a term.
+        // Ratis resumes from a checkpoint only if the directory records a term.
         Files.writeString(
                 Files.createDirectories(group.resolve("current")).resolve("raft-meta"),
                 "term=" + TERM + "\nvotedFor=\n");

@@ -7,10 +7,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The Raft group as one voter sees it; complete only at the leader.
+ * The status of the metadata quorum as one voter sees it: leader, term, and each voter's progress. It is complete only
+ * on the leader.
  *
  * @param leader empty while none is known
- * @param snapshotIndex of this voter's newest checkpoint, -1 for none
+ * @param snapshotIndex the index of this voter's newest checkpoint, or -1
  */
 public record QuorumStatus(
         Optional<BrokerId> leader,
@@ -59,7 +60,7 @@ public record QuorumStatus(
                 .toList();
     }
 
-    /** True where the voter that says this led when it was asked: only then are the silences known. */
+    /** Returns true if this status was taken on the leader, which alone knows how long each voter has been silent. */
     public boolean isOfLeader() {
         return voters.stream().anyMatch(voter -> voter.silentMs() >= 0);
     }

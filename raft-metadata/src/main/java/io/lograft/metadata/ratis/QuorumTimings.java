@@ -1,16 +1,16 @@
 package io.lograft.metadata.ratis;
 
 /**
- * The times of the quorum, in milliseconds.
+ * The timeouts and intervals of the metadata quorum, in milliseconds.
  *
- * @param electionMinMs lower end of the election timeout; heartbeats go out at half of it
- * @param electionMaxMs upper end of the election timeout
- * @param firstElectionMinMs lower end of the election timeout right after a start, when there may be no leader; a
- *     candidate waits for votes as long
- * @param firstElectionMaxMs upper end of it
- * @param submitTimeoutMs after this a submitted command's outcome is reported as unknown
- * @param noOpPeriodMs how often a leader writes an empty command, so that an idle follower's gap shows and heals
- * @param snapshotPeriodMs how often a checkpoint is made even if few commands came
+ * @param electionMinMs the minimum election timeout; heartbeats are sent at half of it
+ * @param electionMaxMs the maximum election timeout
+ * @param firstElectionMinMs the minimum election timeout just after a start, when there may be no leader; a candidate
+ *     waits as long for votes
+ * @param firstElectionMaxMs the maximum election timeout just after a start
+ * @param submitTimeoutMs after this, a submitted command's outcome is reported as unknown
+ * @param noOpPeriodMs how often a leader writes a no-op, so that a gap in an idle follower's log is found and repaired
+ * @param snapshotPeriodMs how often a checkpoint is created, even if there were few commands
  */
 public record QuorumTimings(
         int electionMinMs,
@@ -30,9 +30,9 @@ public record QuorumTimings(
     }
 
     /**
-     * As short as a busy machine of two cores bears without needless elections. The time of the first one is drawn from
-     * a wide range: the voters start together, and the one that stands first needs a while to get answers of processes
-     * that have just begun.
+     * Returns the timings for several voters: as short as a busy two-core machine allows without needless elections.
+     * The first timeout has a wide range, because the voters start together and new processes are slow to respond to
+     * the first candidate.
      */
     public static QuorumTimings several() {
         return new QuorumTimings(400, 800, 100, 2_000, 10_000, 10_000, 600_000);

@@ -31,9 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The requests to a Raft server besides commands: another leader, other members, a checkpoint. Each request has a time
- * after which it fails. Requests go out on the executor, as Ratis may block the caller. Safe for use by several
- * threads.
+ * Sends administrative requests to the local Raft server: leadership transfers, voter changes and checkpoints. Each has
+ * a timeout. They are sent on the executor, because Ratis may block the caller. Thread-safe.
  */
 final class RaftAdmin {
     private static final Logger LOG = LoggerFactory.getLogger(RaftAdmin.class);
@@ -103,7 +102,7 @@ final class RaftAdmin {
                 .handle((reply, failure) -> outcome(reply, failure, failureText));
     }
 
-    /** Makes these the members, where the present ones are still those. One may join, and one may leave. */
+    /** Changes the voters to {@code wanted} if they still equal {@code present}. One may join, and one may leave. */
     CompletableFuture<CommandReply> setVoters(VoterSet present, List<Voter> wanted, long timeoutMs) {
         SetConfigurationRequest request = new SetConfigurationRequest(
                 clientId,
@@ -142,7 +141,7 @@ final class RaftAdmin {
         return CommandReply.refused(refusal.error(), what + ": " + refusal.message());
     }
 
-    /** Says why in an operator's words; those of Ratis are in the log. */
+    /** Translates a Ratis exception into an error for operators. The original is in the log. */
     static CommandReply refusal(Throwable cause) {
         return switch (cause) {
             case NotLeaderException deposed ->

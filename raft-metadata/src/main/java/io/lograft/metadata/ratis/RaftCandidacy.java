@@ -12,7 +12,10 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.util.ProtoUtils;
 
-/** The requests to Ratis by which a follower tries to succeed the leader of a term. They block. Any thread. */
+/**
+ * Sends the Ratis requests with which a follower runs for leader in an early election: pre-votes, and the start of the
+ * election. The calls block. Thread-safe.
+ */
 record RaftCandidacy(RaftView raft, RaftPeerId leader, long term) {
 
     /** All voters but this one and the leader. */
@@ -52,8 +55,8 @@ record RaftCandidacy(RaftView raft, RaftPeerId leader, long term) {
     }
 
     /**
-     * Starts an election, with the request that a leader sends when it hands over. Returns false if Ratis refuses, as it
-     * does once this voter has a later term or is a candidate already.
+     * Starts an election, using the request that a leader sends in a leadership transfer. Returns false if Ratis
+     * refuses, because this voter has a later term or is already a candidate.
      */
     boolean stand() throws IOException {
         return raft.server()

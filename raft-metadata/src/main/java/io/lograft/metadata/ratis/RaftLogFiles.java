@@ -17,12 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files of a Raft log while its voter does not run. A power cut may leave the last entry half written: Ratis fills
- * a file with zeros ahead and writes over them, and a disk may keep one page of an entry and not the next. Such an
- * entry was never acknowledged, so it is cut off. Damage before another entry is something else: the lost entry may
- * have been acknowledged, and only the other voters have it.
+ * Checks a voter's Raft log files at startup, and truncates a last entry that a power loss has torn. Ratis overwrites
+ * preallocated zeros, and a disk may persist only some pages of an entry. Such an entry was never acknowledged, so it
+ * is safe to drop.
  *
- * <p>Stateless; for the thread that starts the voter.
+ * <p>Damage that is followed by a valid entry is reported instead. That entry may have been acknowledged, and only the
+ * other voters still have it.
+ *
+ * <p>Stateless. Used by the thread that starts the voter.
  */
 final class RaftLogFiles {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLogFiles.class);

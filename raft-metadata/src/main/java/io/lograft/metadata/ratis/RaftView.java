@@ -22,7 +22,10 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.SnapshotInfo;
 
-/** The state of a Raft server, in our types. Reads only. */
+/**
+ * Reads the state of the local Ratis server (role, term, voters and log positions) and converts it to Lograft's types.
+ * It does not change the Raft state.
+ */
 record RaftView(RaftServer server, RaftGroup group, VoterRequests requests, VoterPlaces places) {
 
     private RaftServer.Division division() {
@@ -82,7 +85,7 @@ record RaftView(RaftServer server, RaftGroup group, VoterRequests requests, Vote
         return info().getCurrentTerm();
     }
 
-    /** Null while none is known. */
+    /** Returns the leader's id, or null if none is known. */
     RaftPeerId leaderId() {
         return info().getLeaderId();
     }
@@ -98,7 +101,7 @@ record RaftView(RaftServer server, RaftGroup group, VoterRequests requests, Vote
                 conf.getCurrentPeers().stream().map(this::voterOf).toList());
     }
 
-    /** The members, where no change of them is under way that might still come to nothing. */
+    /** Returns the voters, or empty while a voter change is uncommitted. */
     Optional<VoterSet> settledVoters() {
         RaftServer.Division division = division();
         RaftConfiguration conf = division.getRaftConf();
@@ -107,7 +110,7 @@ record RaftView(RaftServer server, RaftGroup group, VoterRequests requests, Vote
         return isSettled ? Optional.of(voters(conf)) : Optional.empty();
     }
 
-    /** True where this server has a vote, be it under a change of the members that is not complete. */
+    /** Returns true if this server is a voter, in either the old or the new configuration of an ongoing change. */
     boolean isMember() {
         RaftServer.Division division = division();
         RaftConfiguration conf = division.getRaftConf();
@@ -167,7 +170,7 @@ record RaftView(RaftServer server, RaftGroup group, VoterRequests requests, Vote
         return commits;
     }
 
-    /** Only the leader hears of all. */
+    /** Returns the time since each voter last responded. Only the leader knows this, so it is empty elsewhere. */
     private static Map<RaftPeerId, Long> silencesMs(RaftServer.Division division) {
         Map<RaftPeerId, Long> silences = new HashMap<>();
         DivisionInfo info = division.getInfo();
@@ -194,7 +197,7 @@ record RaftView(RaftServer server, RaftGroup group, VoterRequests requests, Vote
         return silences;
     }
 
-    /** Where a member is reached; empty for one that is none any more. */
+    /** Returns a voter's address, or empty if it is no longer a member. */
     Optional<VoterAddress> voter(RaftPeerId id) {
         return division().getRaftConf().getCurrentPeers().stream()
                 .filter(peer -> peer.getId().equals(id))

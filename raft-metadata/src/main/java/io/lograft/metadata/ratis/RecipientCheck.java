@@ -16,8 +16,9 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * Refuses Raft's requests for another voter, which arrive when that voter's name still has an IP address that is now ours. Ratis
- * would serve them, and the leader would count this voter's acknowledgements twice. Safe for use by several threads.
+ * Rejects Raft requests that are addressed to another voter. They arrive when that voter's host name still resolves to
+ * an IP address that this broker has taken over. Ratis would serve them, and the leader would count this voter's
+ * acknowledgements twice. Thread-safe.
  */
 record RecipientCheck(RaftPeerId self) implements ServerInterceptor {
     @Override

@@ -1,8 +1,9 @@
 package io.lograft.metadata.ratis;
 
 /**
- * Notices a leader whose own disk holds up the quorum. Such a leader commits nothing, while its heartbeats keep the
- * others from an election. If no other voter has stored more, none would do better. Pure; for one thread.
+ * Detects that the Raft leader's own disk has stalled. Such a leader commits nothing, but its heartbeats prevent an
+ * election. A stall counts only if another voter has stored more, since otherwise no voter would do better. Pure; used
+ * by one thread.
  */
 final class StuckLeaderLog {
     static final long PATIENCE_MS = 2_000;
@@ -11,7 +12,9 @@ final class StuckLeaderLog {
     private long flushedIndex;
     private long sinceMs;
 
-    /** True if the leader should hand over now. It is called several times within {@link #PATIENCE_MS}. */
+    /**
+     * Returns true if the leader should transfer its leadership now. Call it several times within {@link #PATIENCE_MS}.
+     */
     boolean observe(QuorumStatus status, long nowMs) {
         long own = status.leader()
                 .flatMap(status::of)

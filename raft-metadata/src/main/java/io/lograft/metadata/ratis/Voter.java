@@ -5,10 +5,11 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * A member of the quorum: its address, and the random id of its metadata directory. Both make its Raft id, so a broker
- * that comes back with an empty directory is another Raft member: it cannot vote with votes that it forgot.
+ * A member of the metadata quorum: its address, and the random id of its metadata directory. The Raft id combines the
+ * broker id and the directory id. So a broker that returns with an empty directory is a different member, and cannot
+ * vote after forgetting its earlier votes.
  *
- * @param directoryId 32 hexadecimal digits, or the first 12 of them where a voter is known from the Raft group alone
+ * @param directoryId 32 hexadecimal digits, or only the first 12 if they come from the Raft configuration
  */
 public record Voter(VoterAddress address, String directoryId) {
     private static final int RAFT_ID_DIGITS = 12;

@@ -21,8 +21,8 @@ import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter
 import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 
 /**
- * Bounds the connections to the Raft port that have made no call, or only calls that {@link VoterGate} refused. A voter
- * calls as soon as it has connected. Safe for use by several threads.
+ * Limits the number and lifetime of connections to the Raft port that have not yet made a call that {@link VoterGate}
+ * accepts. A real voter makes a call as soon as it connects. Thread-safe.
  */
 final class VoterAdmission implements ServerInterceptor {
     static final int WAITING_MAX = 32;
@@ -32,7 +32,7 @@ final class VoterAdmission implements ServerInterceptor {
     private final PendingConnections<Channel> pending = new PendingConnections<>();
     private final Map<SocketAddress, Channel> byRemoteEnd = new HashMap<>();
 
-    /** The same negotiator, for connections that this class bounds. */
+    /** Wraps a protocol negotiator, so that its connections are limited. */
     InternalProtocolNegotiator.ProtocolNegotiator before(InternalProtocolNegotiator.ProtocolNegotiator next) {
         return new InternalProtocolNegotiator.ProtocolNegotiator() {
             @Override

@@ -34,11 +34,11 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 
 /**
- * Lets only brokers use the Raft port, and only for Raft: Ratis serves its client and admin protocols there too, by
- * which any certificate of the authority could change the metadata.
+ * Secures the Raft port: it admits only brokers, and only the Raft protocol. Ratis also serves its client and admin
+ * protocols there, through which any certificate from the CA could change the metadata.
  *
- * <p>The port takes TLS and plaintext, as Ratis dials all voters in one way and a quorum changes one voter at a time.
- * Ratis has its own copy of gRPC and Netty, so the broker's classes for this cannot be used.
+ * <p>The port accepts both TLS and plaintext, because Ratis connects to all voters the same way, while a quorum is
+ * switched to TLS one voter at a time. Ratis shades gRPC and Netty, so the broker's own TLS classes cannot be used.
  */
 final class VoterGate extends ServerTransportFilter implements ServerInterceptor {
     private static final Attributes.Key<Boolean> IS_BROKER = Attributes.Key.create("is a broker");
@@ -62,7 +62,7 @@ final class VoterGate extends ServerTransportFilter implements ServerInterceptor
         this.config = builder.build();
     }
 
-    /** Puts the gate in front of the other interceptors of requests. */
+    /** Installs this authenticator ahead of the other interceptors. */
     void install(Parameters parameters, GrpcServices.Customizer inner, VoterAdmission admission) {
         if (tls.dialsTls()) {
             GrpcConfigKeys.TLS.setConf(parameters, config);
@@ -98,7 +98,10 @@ final class VoterGate extends ServerTransportFilter implements ServerInterceptor
         return new ServerCall.Listener<>() {};
     }
 
-    /** Streams outlive the certificate, or the leave to use plaintext, that they began with. */
+    /**
+     * Closes the connection once its certificate is no longer valid or plaintext is no longer allowed, because streams
+     * can outlive both.
+     */
     private void closeWhenLapsed(Channel connection) {
         Runnable look = () -> {
             SslHandler handler = connection.pipeline().get(SslHandler.class);

@@ -16,8 +16,8 @@ import org.apache.ratis.thirdparty.io.grpc.StatusOr;
 import org.apache.ratis.thirdparty.io.grpc.internal.DnsNameResolverProvider;
 
 /**
- * Resolves the hosts of voters that have an underscore, which gRPC's resolver refuses, and leaves all others to that.
- * Ratis has its own copy of gRPC, so the SDK's resolver cannot serve here.
+ * A gRPC name resolver for voters whose host names contain an underscore, which gRPC's own resolver rejects. All other
+ * names are delegated to that one. Ratis shades gRPC, so the SDK's resolver cannot be used.
  */
 final class VoterNames extends NameResolverProvider {
     private static final VoterNames INSTANCE = new VoterNames();

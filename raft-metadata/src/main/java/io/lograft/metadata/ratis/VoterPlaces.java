@@ -3,21 +3,21 @@ package io.lograft.metadata.ratis;
 import java.util.List;
 
 /**
- * Where a voter reaches the others. The Raft log keeps the address with which each one joined, and only a majority could change
- * that. So an entry of {@code metadata.voters} overrides it once the entry is edited. An entry that has stayed the same does
- * not, as it may be from before its voter was replaced. Pure.
+ * Lets an operator change voters' addresses by editing {@code metadata.voters}. The Raft log keeps the address with
+ * which each voter joined, and only a majority could change it, so an edited entry overrides it locally. An unchanged
+ * entry does not, because it may date from before its voter was replaced. Pure.
  *
- * @param configured {@code metadata.voters} at the last start; empty if that is not known
- * @param overrides these addresses count instead of those in the Raft log
+ * @param configured {@code metadata.voters} at the last start; empty if unknown
+ * @param overrides the addresses that replace those in the Raft log
  */
 record VoterPlaces(List<VoterAddress> configured, List<Voter> overrides) {
     static final VoterPlaces UNKNOWN = new VoterPlaces(List.of(), List.of());
 
     /**
-     * The places for a start with this configuration. Throws IllegalArgumentException if two voters would share an address,
-     * because one server's answers would then count twice.
+     * Returns the overrides for a start with this configuration. Throws IllegalArgumentException if two voters would
+     * share an address, because one server's responses would then count twice.
      *
-     * @param members as the Raft log has them
+     * @param members the voters according to the Raft log
      */
     VoterPlaces after(QuorumConfig config, List<Voter> members, List<Voter> founders) {
         List<VoterAddress> before = configured.isEmpty() ? presumed(config, members, founders) : configured;
@@ -58,7 +58,7 @@ record VoterPlaces(List<VoterAddress> configured, List<Voter> overrides) {
                 .toList();
     }
 
-    /** The same member, at the address that counts. */
+    /** Returns the member with its overridden address, if it has one. */
     Voter of(Voter member) {
         return overrides.stream()
                 .filter(member::isSameMember)

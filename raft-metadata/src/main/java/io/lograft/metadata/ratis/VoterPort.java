@@ -6,13 +6,13 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 
-/** Tries whether another voter's Raft port can be reached, whatever became of the connections to it. Stateless. */
+/** Probes another voter's Raft port with a new TCP connection, independent of existing ones. Stateless. */
 final class VoterPort {
     private static final int REACH_MS = 1_000;
 
     private VoterPort() {}
 
-    /** Blocks for a second at most, but for the look-up of the name. */
+    /** Returns true if the port accepts a connection. Blocks for at most a second, plus the DNS lookup. */
     static boolean isReached(VoterAddress voter) {
         try {
             return connects(voter);
@@ -26,7 +26,8 @@ final class VoterPort {
         try {
             return !connects(voter);
         } catch (IOException failed) {
-            // The time limit ends an unanswered attempt before the system does, and with another type.
+            // An unanswered attempt hits our timeout before the operating system's, and so throws another exception
+            // type.
             return failed instanceof ConnectException;
         }
     }

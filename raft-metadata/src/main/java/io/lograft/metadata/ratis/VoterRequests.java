@@ -18,8 +18,9 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 
 /**
- * Sees the requests of other voters before Ratis does: notes whom they come from, applies {@link CommitBound}, and
- * passes on to {@link EarlyElectionRuntime} what concerns it. Safe for use by several threads.
+ * Intercepts other voters' Raft requests before Ratis handles them. It records when each voter was last heard, applies
+ * {@link CommitBound}, and reports heartbeats, ended streams and pre-votes to {@link EarlyElectionRuntime}.
+ * Thread-safe.
  */
 final class VoterRequests implements GrpcServices.Customizer, ServerInterceptor {
     private final Map<RaftPeerId, Long> lastRequestNs = new ConcurrentHashMap<>();

@@ -5,14 +5,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The members of the quorum at some time.
+ * The voters of the metadata quorum as of one Raft configuration.
  *
- * @param index index of the log entry that made them the members, -1 before the first; of two sets the one with the
- *     higher index counts
- * @param voters sorted by broker id; directory ids have their first 12 digits alone
+ * @param index the log index of that configuration, or -1 before the first; the set with the higher index is newer
+ * @param voters sorted by broker id, with only the first 12 digits of each directory id
  */
 public record VoterSet(long index, List<Voter> voters) {
-    /** Nothing is known yet. */
+    /** The value before any voters are known. */
     public static final VoterSet UNKNOWN = new VoterSet(-1, List.of());
 
     public VoterSet {
@@ -41,7 +40,7 @@ public record VoterSet(long index, List<Voter> voters) {
                 .findFirst();
     }
 
-    /** Where they are reached. */
+    /** Returns the voters' addresses. */
     public List<VoterAddress> addresses() {
         return voters.stream().map(Voter::address).toList();
     }

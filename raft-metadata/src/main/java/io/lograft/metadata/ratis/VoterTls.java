@@ -5,14 +5,20 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
 
-/** How voters prove to each other that they are brokers. Safe for use by several threads; nothing blocks. */
+/**
+ * Supplies the TLS keys, trust and policy with which voters authenticate each other on the Raft port. Thread-safe and
+ * non-blocking.
+ */
 public interface VoterTls {
-    /** Ratis asks once, so the managers themselves follow renewed files. */
+    /**
+     * Returns the key manager. Ratis fetches the key and trust managers only once, so they must reload renewed files
+     * themselves.
+     */
     KeyManager keyManager();
 
     TrustManager trustManager();
 
-    /** False while some voter may speak no TLS yet. */
+    /** Returns true if outgoing connections use TLS. It is false while some voter may not support TLS yet. */
     boolean dialsTls();
 
     /** True while the other side of the session has a valid certificate of a broker. */

@@ -1,14 +1,14 @@
 /**
- * The metadata quorum: the only package that knows Apache Ratis and RocksDB. {@link
- * io.lograft.metadata.ratis.MetadataQuorum} is the entry; a broker that votes starts one. Commands go in as values of
- * {@code metadata.command}, are ordered by the Raft log, decided by {@code metadata.control} on every voter alike, and
- * come out as an immutable {@code ClusterImage} and as the records that led to it.
+ * The metadata quorum: the only package that uses Apache Ratis and RocksDB. Each voter starts a
+ * {@link io.lograft.metadata.ratis.MetadataQuorum}, which is the entry point. The Raft log orders the commands of
+ * {@code metadata.command}, and {@code metadata.control} decides them identically on every voter. The output is an
+ * immutable {@code ClusterImage}, and the records that produced it.
  *
- * <p>Files below {@code metadata.dir}: {@code meta.properties} (this voter's identity, and the voters that the quorum
- * was formed of), {@code raft/<group>/} (Ratis' log, and in {@code sm/} the checkpoints), {@code store/} (the live
- * RocksDB, outside of {@code sm/}, which an installed snapshot replaces as a whole).
+ * <p>Files in {@code metadata.dir}: {@code meta.properties} (this voter's identity, and the initial voters),
+ * {@code raft/<group>/} (the Ratis log, with checkpoints in {@code sm/}), and {@code store/} (the live RocksDB, kept
+ * outside {@code sm/} because installing a snapshot replaces that whole directory).
  *
- * <p>Threads are Ratis' own, one that submits, one for timers and leadership, and short-lived ones for an early
- * election. Listeners are called on them and must not block.
+ * <p>Besides the Ratis threads, there is one that submits commands, one for timers and leadership, and short-lived ones
+ * for early elections. Listeners run on these threads and must not block.
  */
 package io.lograft.metadata.ratis;

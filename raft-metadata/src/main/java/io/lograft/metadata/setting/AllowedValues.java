@@ -10,10 +10,11 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * The values that a setting allows, and how they are read. {@link NumberRange} has the whole numbers.
+ * Parses and validates the values of a setting, like a type and validator in Kafka's {@code ConfigDef}.
+ * {@link NumberRange} implements it for integers.
  *
- * <p>Voters judge the settings in a command by {@link #parse}. So for a setting that the metadata hold, it must accept
- * the same texts in every later build, apart from those that {@link #needsKafkaParity} holds back.
+ * <p>Voters validate the settings in a command with {@link #parse}. So for a setting that is stored in the metadata,
+ * every later build must accept the same texts, except those that {@link #needsKafkaParity} gates by metadata version.
  */
 public interface AllowedValues<T> {
     SettingType type();
@@ -62,12 +63,12 @@ public interface AllowedValues<T> {
         return new WordList(List.of(words));
     }
 
-    /** Any text. The component that uses it reads it, by {@link Setting#readAs}. */
+    /** Allows any text. The component that uses it parses it with {@link Setting#readAs}. */
     static AllowedValues<String> text(String description) {
         return new CheckedText(SettingType.STRING, description, text -> true);
     }
 
-    /** The same for a text with commas between its parts. */
+    /** Allows any comma-separated list. */
     static AllowedValues<String> list(String description) {
         return new CheckedText(SettingType.LIST, description, text -> true);
     }
@@ -254,7 +255,7 @@ public interface AllowedValues<T> {
         }
     }
 
-    /** Other values, converted to a type that this module does not know. */
+    /** Wraps other allowed values, and converts them to a type that this module does not know. */
     record Converted<S, T>(AllowedValues<S> source, Function<S, T> conversion) implements AllowedValues<T> {
         @Override
         public SettingType type() {

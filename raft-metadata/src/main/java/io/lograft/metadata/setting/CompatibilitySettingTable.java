@@ -12,7 +12,10 @@ import static io.lograft.metadata.setting.SettingType.LONG;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Kafka's topic settings that applications and tools set, and expect to read back. */
+/**
+ * Defines the Kafka topic settings that are accepted for compatibility, because applications and tools set them and
+ * expect to read them back. Most have no effect.
+ */
 public final class CompatibilitySettingTable {
     static final SettingRows ROWS = new SettingRows(SettingSection.COMPATIBILITY);
 

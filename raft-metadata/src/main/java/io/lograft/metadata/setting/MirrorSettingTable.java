@@ -3,7 +3,7 @@ package io.lograft.metadata.setting;
 import static io.lograft.metadata.setting.AllowedValues.text;
 import static io.lograft.metadata.setting.NumberRange.ints;
 
-/** The settings of mirrors. */
+/** Defines the broker settings for mirrors, which copy topics from another cluster. */
 public final class MirrorSettingTable {
     static final SettingRows ROWS = new SettingRows(SettingSection.MIRRORS);
 

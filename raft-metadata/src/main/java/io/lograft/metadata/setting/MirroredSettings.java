@@ -3,8 +3,8 @@ package io.lograft.metadata.setting;
 import java.util.Set;
 
 /**
- * Says which settings of a topic a mirror takes from its source: those about its records. Those about replicas, disks and
- * remote storage belong to each cluster.
+ * Decides which topic settings a mirror copies from its source. Settings about records are copied. Those about
+ * replicas, disks and remote storage stay local to each cluster.
  */
 public final class MirroredSettings {
     private static final Set<SettingSection> SECTIONS =

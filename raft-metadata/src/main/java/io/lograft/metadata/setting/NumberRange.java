@@ -6,11 +6,11 @@ import java.util.function.LongFunction;
 import java.util.regex.Pattern;
 
 /**
- * Whole numbers from {@code min} to {@code max}. People may write them with a unit.
+ * The allowed values of an integer setting, from {@code min} to {@code max}. Users may write them with a unit.
  *
  * @param least a smaller number is accepted, and raised to this one
  * @param most a greater number is accepted, and lowered to this one
- * @param isLimit -1 stands for {@code max}
+ * @param isLimit true if -1 stands for {@code max}
  */
 public record NumberRange<T>(
         SettingType type, long min, long max, long least, long most, boolean isLimit, LongFunction<T> conversion)
@@ -39,17 +39,21 @@ public record NumberRange<T>(
         return new NumberRange<>(type, min, max, min, max, false, Duration::ofMillis);
     }
 
-    /** The same, with -1 for no limit. */
+    /** Returns a range that also accepts -1 for no limit. */
     public NumberRange<T> orNoLimit() {
         return new NumberRange<>(type, min, max, least, most, true, conversion);
     }
 
-    /** For a setting of which Kafka accepts more than a broker here can keep to. */
+    /**
+     * Returns a range that clamps values to these bounds, for a setting where Kafka accepts more than Lograft supports.
+     */
     public NumberRange<T> adjustedTo(long low, long high) {
         return new NumberRange<>(type, min, max, low, high, isLimit, conversion);
     }
 
-    /** For a setting that Kafka writes as a floating-point number. The fraction is dropped. */
+    /**
+     * Returns a range that accepts floating-point numbers, as Kafka does for some settings. The fraction is dropped.
+     */
     public NumberRange<T> floating() {
         return new NumberRange<>(SettingType.DOUBLE, min, max, least, most, isLimit, conversion);
     }

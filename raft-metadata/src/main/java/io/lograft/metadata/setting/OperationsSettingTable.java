@@ -8,7 +8,10 @@ import static io.lograft.metadata.setting.NumberRange.ints;
 import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME;
 import static io.lograft.metadata.setting.Setting.Change.AT_START_AND_ANNOUNCED;
 
-/** The settings of what operators see of a broker: its rack, its logging and the console. */
+/**
+ * Defines a broker's operational settings, such as its rack, logging, the web console and the schema registry's
+ * address.
+ */
 public final class OperationsSettingTable {
     private static final String LEVEL = "([\\w.$]+=)?(?i:trace|debug|info|warn|error|off)";
 

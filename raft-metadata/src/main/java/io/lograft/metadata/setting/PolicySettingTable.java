@@ -6,8 +6,9 @@ import static io.lograft.metadata.setting.NumberRange.ints;
 import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME;
 
 /**
- * The rules for the topics that clients create or change. The metadata hold them from version 7 on. Voters take any
- * text as a pattern or a list of rules, so that their verdict depends on no library. The broker that is asked reads it.
+ * Defines the topic policy settings, which restrict the topics that clients may create or change. The metadata store
+ * them since version 7. Voters accept any text as a pattern or a list of rules, so that their decision depends on no
+ * library. The broker that receives a request parses it.
  */
 public final class PolicySettingTable {
     static final SettingRows ROWS = new SettingRows(SettingSection.POLICIES);

@@ -14,10 +14,10 @@ import java.util.Set;
 
 /** The settings of retention and compaction. */
 public final class RetentionSettingTable {
-    /** A word of {@link #CLEANUP_POLICY}. */
+    /** The {@link #CLEANUP_POLICY} value that enables retention. */
     public static final String DELETE = "delete";
 
-    /** A word of {@link #CLEANUP_POLICY}. */
+    /** The {@link #CLEANUP_POLICY} value that enables compaction. */
     public static final String COMPACT = "compact";
 
     static final SettingRows ROWS = new SettingRows(SettingSection.RETENTION);

@@ -9,7 +9,10 @@ public final class SchemaSettingTable {
 
     static final SettingRows ROWS = new SettingRows(SettingSection.SCHEMAS);
 
-    /** The settings of keys, or those of values. Ours count before Confluent's. */
+    /**
+     * The validation settings for either record keys or record values. Lograft's settings take precedence over
+     * Confluent's.
+     */
     public record Part(
             Setting<String> validation,
             Setting<String> strategy,

@@ -4,7 +4,7 @@ import static io.lograft.metadata.setting.AllowedValues.list;
 import static io.lograft.metadata.setting.AllowedValues.oneOf;
 import static io.lograft.metadata.setting.AllowedValues.text;
 
-/** The settings of TLS, signing in and auditing. */
+/** Defines the settings for TLS, authentication and auditing. */
 public final class SecuritySettingTable {
     static final SettingRows ROWS = new SettingRows(SettingSection.SECURITY);
 

@@ -6,11 +6,12 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * One row of the table of {@link SettingTable}.
+ * The definition of one broker, topic or group setting in {@link SettingTable}: its keys, allowed values, default and
+ * description.
  *
- * @param defaultText the plain value if none is set; empty if there is none, or if it follows from other settings
+ * @param defaultText the default in plain form; empty if there is none, or if it is derived from other settings
  * @param change when a new value for a broker takes effect
- * @param isNewInMetadata the metadata hold it as a setting of a topic or group, or as an announced one, only from version 5 on
+ * @param isNewInMetadata true if storing it as a topic, group or announced setting needs metadata version 5
  * @param description full sentences, for users
  */
 public record Setting<T>(
@@ -38,9 +39,9 @@ public record Setting<T>(
         AT_START_AND_ANNOUNCED,
         /** The broker reads it when it starts, and a value in the metadata overrides that. */
         AT_RUN_TIME,
-        /** The same, from metadata version 5 on. */
+        /** Like {@link #AT_RUN_TIME}, but the override needs metadata version 5. */
         AT_RUN_TIME_WITH_KAFKA_PARITY,
-        /** Only the metadata have it, and no broker's file. */
+        /** It can be set only dynamically, and not in a broker's file. */
         ONLY_AT_RUN_TIME
     }
 
@@ -122,7 +123,10 @@ public record Setting<T>(
         return Optional.ofNullable(settings.get(keys.group())).map(values::parse);
     }
 
-    /** The same setting with another type. The conversion throws IllegalArgumentException for a bad value. */
+    /**
+     * Returns this setting with its values converted to another type. The conversion throws IllegalArgumentException
+     * for a bad value.
+     */
     public <U> Setting<U> readAs(Function<T, U> conversion) {
         return new Setting<>(
                 section,

@@ -3,7 +3,7 @@ package io.lograft.metadata.setting;
 import java.util.List;
 import java.util.Optional;
 
-/** Builds one row of the table. {@link #described} completes it. */
+/** A builder for the definition of one {@link Setting}. {@link #described} completes it and adds it to its section. */
 final class SettingDraft<T> {
     private final List<Setting<?>> table;
     private final SettingSection section;

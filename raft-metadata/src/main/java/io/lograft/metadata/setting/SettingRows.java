@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Collects the settings of one section, in the order in which its table declares them. */
+/** Collects the setting definitions of one {@link SettingSection}, in declaration order. */
 final class SettingRows {
     static final int DAY_MS = 86_400_000;
 

@@ -1,6 +1,6 @@
 package io.lograft.metadata.setting;
 
-/** The subjects under which the reference lists settings, in its order. */
+/** The sections of the settings reference, in the order in which they appear. */
 public enum SettingSection {
     NETWORK("Identity and network"),
     QUORUM("Metadata quorum"),

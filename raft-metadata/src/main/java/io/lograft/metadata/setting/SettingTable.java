@@ -10,13 +10,15 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Every setting of brokers, topics and groups, in the order of the reference.
+ * The definitions of all broker, topic and group settings, like Kafka's {@code ConfigDef}, in the order of the settings
+ * reference.
  *
- * <p>Each {@link SettingSection} has its rows in a table of its own, such as {@link QueueSettingTable}. This class joins
- * those tables, and finds a setting by its key.
+ * <p>Each {@link SettingSection} has its own table, such as {@link QueueSettingTable}. This class joins those tables,
+ * and finds a setting by its key.
  *
- * <p>Voters of different builds must decide a command alike. So a new topic key, group key or run-time change, and a
- * wider range for one, needs a new metadata version. {@code StoredSettingsTest} holds what the released versions accept.
+ * <p>Voters of different builds must decide a command identically. So adding a topic key, a group key or a dynamic
+ * setting, or widening the range of one, needs a new metadata version. {@code StoredSettingsTest} records what the
+ * released versions accept.
  */
 public final class SettingTable {
     private static final List<Setting<?>> TABLE = Stream.of(SettingSection.values())

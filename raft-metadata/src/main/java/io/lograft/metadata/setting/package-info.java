@@ -1,16 +1,17 @@
 /**
- * The table of all settings of brokers, topics and groups.
+ * The definitions of all broker, topic and group settings.
  *
- * <p>{@link io.lograft.metadata.setting.SettingTable} is the entry. Each {@link io.lograft.metadata.setting.Setting} in it
- * has its keys, type, default, allowed values and description. The broker's configuration, the quorum's validation,
- * DescribeConfigs, {@code config/broker.properties} and {@code docs/reference/settings.md} all follow from the table.
+ * <p>{@link io.lograft.metadata.setting.SettingTable} is the entry point. Each
+ * {@link io.lograft.metadata.setting.Setting} in it has its keys, type, default, allowed values and description. The
+ * broker's configuration, the quorum's validation, DescribeConfigs, {@code config/broker.properties} and
+ * {@code docs/reference/settings.md} all derive from the table.
  *
- * <p>Each subject declares its settings in one file, such as {@link io.lograft.metadata.setting.MirrorSettingTable}. For a
- * new subject, write such a file, and name it in {@code SettingSection} and {@code SettingTable.rowsOf}.
+ * <p>Each section declares its settings in one file, such as {@link io.lograft.metadata.setting.MirrorSettingTable}. To
+ * add a section, write such a file, and list it in {@code SettingSection} and {@code SettingTable.rowsOf}.
  *
- * <p>A value has two forms. People write {@code 7d} or {@code Compact}. The metadata hold the <i>plain</i> form, {@code
- * 604800000} or {@code compact}. The broker that receives a request converts it, so that voters of different builds
- * judge the same text.
+ * <p>A value has two forms. Users write {@code 7d} or {@code Compact}. The metadata hold the normalized <i>plain</i>
+ * form, {@code 604800000} or {@code compact}. The broker that receives a request converts it, so that voters of
+ * different builds validate the same text.
  *
  * <p>Threading: everything here is immutable.
  *

@@ -1,15 +1,15 @@
 package io.lograft.table.column;
 
 /**
- * Bounds the fields and elements of one record. A struct takes memory for all its fields, so a megabyte of empty
- * messages could fill the heap. Owned by: the table's thread.
+ * Limits the number of fields and elements in one row of an Iceberg table. A struct takes memory for all its fields, so
+ * a megabyte of empty messages could otherwise fill the heap. Owned by: the table's thread.
  */
 public final class CellBudget {
     public static final int CELLS_MAX = 2_000_000;
 
     private int left;
 
-    /** The record becomes a row with an error. */
+    /** Thrown when a record exceeds the limit. It then becomes an error row. */
     public static final class Exceeded extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -22,7 +22,7 @@ public final class CellBudget {
         left = CELLS_MAX;
     }
 
-    /** To be called before the cells are allocated. */
+    /** Counts cells, and throws at the limit. Call it before they are allocated. */
     public void take(int count) {
         left -= count;
         if (left < 0) {

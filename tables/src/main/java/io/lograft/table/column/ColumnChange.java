@@ -2,9 +2,12 @@ package io.lograft.table.column;
 
 import org.apache.iceberg.types.Type;
 
-/** A change of a table's schema. No change drops or renames a column, so queries and old files stay valid. */
+/**
+ * A change to an Iceberg table's schema, which adds or widens a column. Columns are never dropped or renamed, so
+ * queries and old files stay valid.
+ */
 public sealed interface ColumnChange {
-    /** The parent of the table's own columns. */
+    /** The parent id of top-level columns. */
     int TOP = -1;
 
     /**

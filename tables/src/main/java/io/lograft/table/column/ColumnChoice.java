@@ -13,7 +13,7 @@ import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Types.NestedField;
 
 /**
- * Chooses the column of each field of one struct. Used for one struct of one schema.
+ * Chooses the Iceberg column name for each field of one struct in a record schema.
  *
  * <p>A field takes the first of the names {@code amount}, {@code amount__double}, {@code amount__double_2} and so on
  * that is free, or whose column can hold it. A column's comment says which Protobuf field it began with, and whether it

@@ -11,7 +11,10 @@ import org.apache.iceberg.data.GenericRecord;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Types;
 
-/** How the values of one shape become rows of one version of a table's schema. */
+/**
+ * Maps decoded values of one type to rows of one version of an Iceberg table's schema, and lists the schema changes
+ * that this needs.
+ */
 public final class ColumnMapping {
     private final List<ColumnChange> changes = new ArrayList<>();
     private final CellBudget cells = new CellBudget();
@@ -24,7 +27,7 @@ public final class ColumnMapping {
         toRow = struct(ColumnChange.TOP, table.asStruct(), shape, RecordColumns::isReserved);
     }
 
-    /** What the table needs for this shape. After making these changes, map the shape again. */
+    /** Returns the schema changes that this type needs. After applying them, create a new mapping. */
     public List<ColumnChange> changes() {
         return List.copyOf(changes);
     }

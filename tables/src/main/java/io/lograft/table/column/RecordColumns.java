@@ -10,7 +10,7 @@ import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.types.Types;
 
-/** The columns that every table has. */
+/** The metadata columns that every Iceberg table has, such as a record's partition, offset, timestamp and key. */
 public final class RecordColumns {
     /** Iceberg reserves {@code _partition} for a column of its own. */
     public static final String PARTITION = "_partition_id";

@@ -4,11 +4,11 @@ import java.util.function.UnaryOperator;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.TypeUtil;
 
-/** The changes of a type that Iceberg allows: int to long, float to double, and a decimal to more digits. */
+/** Iceberg's type promotions: int to long, float to double, and a decimal to more digits. */
 final class ScalarWidths {
     private ScalarWidths() {}
 
-    /** Also true for equal types. */
+    /** Returns true if the narrow type equals the wide one, or can be promoted to it. */
     static boolean includes(Type.PrimitiveType wide, Type.PrimitiveType narrow) {
         return TypeUtil.isPromotionAllowed(narrow, wide);
     }

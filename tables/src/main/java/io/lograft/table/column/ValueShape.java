@@ -5,8 +5,9 @@ import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Types;
 
 /**
- * The type of a decoded value, in any format. Every value may be null. A scalar's value has the class that Iceberg's
- * generic records use, a struct's is an array in the order of its fields, and the others' are a List and a Map.
+ * The format-independent type of a record value that is decoded for an Iceberg table. Every value may be null. A scalar
+ * has the class that Iceberg's generic records use, a struct is an array in field order, and the others are a List and
+ * a Map.
  */
 public sealed interface ValueShape {
     Scalar BOOLEAN = new Scalar(Types.BooleanType.get());
@@ -43,7 +44,7 @@ public sealed interface ValueShape {
         }
     }
 
-    /** The columns of a whole value: its fields, or else one column of this name. */
+    /** Returns the top-level columns of a value: its fields, or a single column named {@code value}. */
     static Struct asColumns(ValueShape shape) {
         return shape instanceof Struct struct ? struct : new Struct(List.of(new Field("value", shape)));
     }

@@ -10,11 +10,12 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Decides the rounds of one table. Owned by: the table's thread.
+ * The pure core of an Iceberg table's exactly-once commits. It decides where each round starts reading, and which
+ * offsets it commits. Owned by: the table's thread.
  *
- * <p>A round is {@link #begin}, any number of {@link #reached} and {@link #diverged}, and {@link #end}. The core is not
- * told what became of a commit. It may have been made, refused, left unanswered, or confirmed and then lost, and in
- * each case the next round begins at the position that the table has.
+ * <p>A round is {@link #begin}, any number of {@link #reached} and {@link #diverged}, and {@link #end}. The core never
+ * learns a commit's result. Whether it succeeded, was rejected, timed out, or was confirmed and then lost, the next
+ * round starts at the position stored in the table.
  */
 public final class CommitCore {
     /** How a round begins. */
@@ -22,15 +23,18 @@ public final class CommitCore {
 
     public record ReadFrom(Map<Integer, ReadMark> marks) implements Start {}
 
-    /** The obstacle passes by itself. */
+    /** The round is blocked by a transient problem. */
     public record Wait(String reason) implements Start {}
 
-    /** Reading on could lose or double records, so a person must decide. */
+    /** Continuing could lose or duplicate records, so an operator must decide. */
     public record Stop(String reason) implements Start {}
 
     private final boolean acceptsGaps;
 
-    /** Ends once the table has this topic's origin, so that a worker does not take the table back from another. */
+    /**
+     * The requested adoption. It is cleared once the table has this topic's origin, so that a worker does not take the
+     * table back from another.
+     */
     private Optional<Adoption> adoption;
 
     private TablePosition stored;
@@ -46,7 +50,7 @@ public final class CommitCore {
         this.acceptsGaps = acceptsGaps;
     }
 
-    /** Forgets the round before. The position must have been loaded from the table just now. */
+    /** Starts a round, and discards the previous one's state. The position must be freshly loaded from the table. */
     public Start begin(TablePosition position, TopicFacts topic) {
         stored = position;
         origin = topic.origin();
@@ -91,12 +95,15 @@ public final class CommitCore {
         return way.isPresent();
     }
 
-    /** The epochs of another topic say nothing about this one. */
+    /** Adopts the stored offsets without their epochs, which are meaningless in another topic. */
     private void takeOffsetsOfCopy() {
         stored.marks().forEach((partition, mark) -> marks.put(partition, ReadMark.at(mark.offset())));
     }
 
-    /** Empty for another topic in another cluster, which has the same offsets only if it is a mirror's copy. */
+    /**
+     * Infers how to adopt the topic. Empty for another topic in another cluster, which has the same offsets only if it
+     * is a mirror's copy.
+     */
     private Optional<Adoption> evidentWay() {
         if (stored.marksIn(origin).isPresent()) {
             return Optional.of(Adoption.OFFSETS);
@@ -142,8 +149,8 @@ public final class CommitCore {
     }
 
     /**
-     * The round holds all records below these marks. A mark without an epoch is ignored: it only repeats a seek, and
-     * stored it would hide a second loss of records.
+     * Records that the round holds all records below these positions. One without an epoch is ignored: it only repeats
+     * a seek, and storing it would hide a second truncation.
      */
     public void reached(Map<Integer, ReadMark> now) {
         now.forEach((partition, mark) -> {
@@ -155,8 +162,8 @@ public final class CommitCore {
     }
 
     /**
-     * The partition has lost records that were read. Their rows stay, as they may be the only copy. Call {@link
-     * #reached} before this. Returns where to read on.
+     * Handles the truncation of records that were already read, and returns where to resume. Their rows stay, because
+     * they may be the only copy. Call {@link #reached} first.
      */
     public ReadMark diverged(int partition, long atOffset) {
         divergences.put(
@@ -167,9 +174,10 @@ public final class CommitCore {
     }
 
     /**
-     * What to commit with the round's rows. Empty if nothing has changed, or if the rows must be dropped.
+     * Ends the round, and returns what to commit with its rows. Empty if nothing has changed, or if the rows must be
+     * dropped.
      *
-     * @param originNow asked for after the last record was read; empty if the topic has been deleted
+     * @param originNow fetched after the last record was read; empty if the topic has been deleted
      */
     public Optional<TableCommit> end(Optional<TopicOrigin> originNow) {
         TablePosition next = stored.movedTo(origin, marks);

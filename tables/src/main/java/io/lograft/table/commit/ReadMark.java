@@ -1,10 +1,10 @@
 package io.lograft.table.commit;
 
 /**
- * How far a partition has been read.
+ * An Iceberg table's read position in one partition of its source topic.
  *
  * @param offset of the next record
- * @param epoch the leader epoch of the record before it, by which the broker notices that this record is lost
+ * @param epoch the leader epoch of the previous record, with which the broker detects truncation
  */
 public record ReadMark(long offset, int epoch) {
     private static final int NO_EPOCH = -1;

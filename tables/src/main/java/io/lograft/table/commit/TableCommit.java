@@ -3,12 +3,15 @@ package io.lograft.table.commit;
 import java.util.List;
 
 /**
- * The change of a table's position that goes with the rows of a round.
+ * The change of source offsets that is committed to an Iceberg table together with a round's rows.
  *
  * @param notes what the rows do not show, such as records that were skipped
  */
 public record TableCommit(TablePosition from, TablePosition to, List<String> notes) {
-    /** The fence. It must be asked within the table's atomic commit, and again at each retry. */
+    /**
+     * Returns true if the table still has the expected position. This fences other writers, so check it inside the
+     * atomic commit, and at each retry.
+     */
     public boolean fits(TablePosition current) {
         return current.equals(from);
     }

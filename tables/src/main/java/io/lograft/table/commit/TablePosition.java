@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Which records a table has. It is stored as JSON, with an offset and a leader epoch for each partition:
+ * The source offsets up to which an Iceberg table has records. It is stored in the table as JSON, with an offset and a
+ * leader epoch for each partition:
  *
  * <pre>{"version":1,"cluster":"…","topic":"…","errorRows":0,"offsets":{"0":[150,3],"1":[0,-1]}}</pre>
  *
@@ -30,7 +31,7 @@ public record TablePosition(
         former = Collections.unmodifiableMap(new LinkedHashMap<>(former));
     }
 
-    /** Of a table that has had only one topic. */
+    /** Creates the position of a table that has had only one source topic. */
     public TablePosition(TopicOrigin origin, Map<Integer, ReadMark> marks, long errorRows) {
         this(origin, marks, errorRows, Map.of());
     }

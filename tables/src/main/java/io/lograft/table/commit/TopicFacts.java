@@ -6,7 +6,7 @@ import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
 /**
- * A topic at the beginning of a round.
+ * The identity and log offsets of an Iceberg table's source topic at the start of a round.
  *
  * @param logs by the numbers of the partitions whose leaders have answered
  */

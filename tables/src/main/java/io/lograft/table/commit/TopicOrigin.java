@@ -1,6 +1,9 @@
 package io.lograft.table.commit;
 
-/** The topic in which offsets have their meaning. A recreated topic has another id, and so has a restored cluster. */
+/**
+ * Identifies an Iceberg table's source topic by cluster id and topic id, because offsets are valid only there. A
+ * recreated topic has another id, and so has a restored cluster.
+ */
 public record TopicOrigin(String clusterId, String topicId) {
     @Override
     public String toString() {

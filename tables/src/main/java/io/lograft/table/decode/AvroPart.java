@@ -4,7 +4,7 @@ import io.lograft.table.column.ValueShape;
 import java.io.IOException;
 import org.apache.avro.io.BinaryDecoder;
 
-/** A compiled part of an Avro schema. */
+/** One node of an Avro schema, compiled for an Iceberg table: its column type, and the function that decodes it. */
 record AvroPart(ValueShape shape, Reading reading) {
     interface Reading {
         Object from(BinaryDecoder in) throws IOException;

@@ -22,7 +22,10 @@ import org.apache.avro.io.BinaryData;
 import org.apache.avro.io.BinaryDecoder;
 import org.apache.avro.io.DecoderFactory;
 
-/** Reads Avro. A union with one type besides null is that type, and any other is a struct with a field for each branch. */
+/**
+ * Decodes Avro payloads into Iceberg column values. A union of null and one type becomes that type, and any other union
+ * a struct with a field for each branch.
+ */
 final class AvroReader implements PayloadReader {
     private static final int LENGTH_BYTES_MAX = 5;
 

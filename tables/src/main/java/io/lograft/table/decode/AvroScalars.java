@@ -19,8 +19,9 @@ import org.apache.avro.io.BinaryDecoder;
 import org.apache.iceberg.types.Types;
 
 /**
- * Avro's primitive and logical types as columns. A time of day and a UUID become text, because Spark cannot read a table
- * with a column of times. A timestamp in nanoseconds stays a number, because a column would drop digits.
+ * Maps Avro's primitive and logical types to Iceberg column types. A UUID becomes text, and so does a time of day,
+ * because Spark cannot read a table with a time column. A timestamp in nanoseconds stays a number, because a timestamp
+ * column would drop digits.
  */
 final class AvroScalars {
     private static final int DIGITS_MAX = 38;

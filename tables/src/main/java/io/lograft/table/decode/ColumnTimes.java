@@ -4,9 +4,12 @@ import io.lograft.broker.schema.format.DecodeException;
 import java.time.OffsetDateTime;
 import org.apache.iceberg.util.DateTimeUtil;
 
-/** Iceberg's timestamps count microseconds in 64 bits, which is less range than the formats have. */
+/**
+ * Converts timestamps to Iceberg's 64-bit microseconds, and checks that they fit. The record formats allow a wider
+ * range.
+ */
 public final class ColumnTimes {
-    /** A little less than 64 bits hold, so that no library overflows on the way. */
+    /** Slightly below the 64-bit limit, so that no library overflows in a conversion. */
     private static final long MICROS_MAX = 9_000_000_000_000_000_000L;
 
     private ColumnTimes() {}

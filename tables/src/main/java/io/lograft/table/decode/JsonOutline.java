@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What a part of a JSON Schema says about the type of its values, with its references and {@code allOf} resolved. Null is
- * left out, because every column is optional.
+ * Infers the value type of one JSON Schema node for an Iceberg column, resolving references and {@code allOf}. It
+ * ignores null, because every column is optional.
  */
 final class JsonOutline {
     /** References can form a cycle, or lead to the same schemas in very many ways. */
@@ -67,7 +67,10 @@ final class JsonOutline {
         }
     }
 
-    /** Serializers write an optional field as the choice between null and its type. Other choices say nothing. */
+    /**
+     * Resolves a choice between null and one type, which is how serializers write an optional field. Other choices are
+     * ignored.
+     */
     private void addAlternatives(JsonNode alternatives) {
         List<JsonNode> others = new ArrayList<>();
         for (JsonNode alternative : alternatives) {
@@ -91,7 +94,7 @@ final class JsonOutline {
         return types.size() == 1 ? types.iterator().next() : "";
     }
 
-    /** The same node for each way that leads to the same definition of an object or an array. */
+    /** Returns the node that defines the object or array, which is the same through every reference to it. */
     JsonNode identity() {
         return identity;
     }

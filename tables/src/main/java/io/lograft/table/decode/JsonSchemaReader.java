@@ -23,8 +23,8 @@ import java.util.Map;
 import java.util.StringJoiner;
 
 /**
- * Reads JSON by a JSON Schema. It checks only what the columns need, which is the types. Properties that an object does
- * not declare go to its field {@code _other}, so that none is lost.
+ * Decodes JSON payloads into Iceberg column values, using a JSON Schema. It validates only the types. Undeclared
+ * properties go to the object's field {@code _other}, so that none is lost.
  */
 final class JsonSchemaReader implements PayloadReader {
     private static final String OTHER = "_other";

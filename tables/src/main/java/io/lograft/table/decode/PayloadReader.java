@@ -7,7 +7,7 @@ import io.lograft.broker.schema.format.json.JsonSchema;
 import io.lograft.broker.schema.format.protobuf.ProtobufSchema;
 import java.io.IOException;
 
-/** Reads the payloads of one schema. */
+/** Decodes the record payloads of one schema into Iceberg column values. */
 interface PayloadReader {
     /** The most JSON text that one part of a value may become. */
     int JSON_CHARS_MAX = 32 << 20;

@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Map;
 import org.apache.iceberg.types.Types;
 
-/** Reads Protobuf. A field that tracks its presence is null if it is absent, and any other has its default then. */
+/**
+ * Decodes Protobuf payloads into Iceberg column values. An absent field is null if it tracks presence, and otherwise
+ * has its default.
+ */
 final class ProtobufReader implements PayloadReader {
     private static final ValueShape UNSIGNED_LONG = new ValueShape.Scalar(Types.DecimalType.of(20, 0));
     private static final long MICROS_PER_SECOND = 1_000_000;

@@ -5,8 +5,9 @@ import java.util.Deque;
 import java.util.function.Supplier;
 
 /**
- * Decides which records, messages and objects of one schema become structs. The others become JSON text: those that are
- * empty, contain themselves, or lie beyond the limits. A few types that each use the next one twice have millions of fields.
+ * Limits how far a schema's nested types expand into Iceberg struct columns. Types that are empty, recursive, or beyond
+ * the field or depth limit become JSON text. Without limits, a few types that each use the next one twice would expand
+ * to millions of fields.
  */
 final class StructBudget {
     static final int FIELDS_MAX = 1_000;
@@ -15,7 +16,7 @@ final class StructBudget {
     private final Deque<Object> open = new ArrayDeque<>();
     private int fieldsLeft = FIELDS_MAX;
 
-    /** Compiles a type in one of the two ways. Types are compared by identity. */
+    /** Compiles a type as a struct if the limits allow it, and otherwise as JSON. Types are compared by identity. */
     @SuppressWarnings("ReferenceEquality")
     <T> T compile(Object type, int fieldCount, Supplier<T> asStruct, Supplier<T> asJson) {
         if (fieldCount == 0

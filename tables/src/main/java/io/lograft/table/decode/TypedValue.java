@@ -2,10 +2,16 @@ package io.lograft.table.decode;
 
 import io.lograft.table.column.ValueShape;
 
-/** A decoded value. Values of the same schema and type share the very same shape. */
+/**
+ * A record value decoded into the fields of an Iceberg row. Values of the same schema and type share one instance of
+ * {@code columns}.
+ */
 @SuppressWarnings("ArrayRecordComponent") // One is made for each record, and none is compared.
 public record TypedValue(ValueShape.Struct columns, Object[] fields) {
-    /** From a value of the shape that these columns were made of. It is null if a whole union has chosen null. */
+    /**
+     * Wraps a decoded value of the type that these columns were derived from. It is null if a top-level union chose
+     * null.
+     */
     static TypedValue of(ValueShape.Struct columns, Object value) {
         if (value == null) {
             return new TypedValue(columns, new Object[columns.fields().size()]);

@@ -16,13 +16,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Decodes the values of one topic. Bad input is a result. Only a failure of the registry is an exception. */
+/**
+ * Decodes the record values of one topic for its Iceberg table, with schemas from the registry. An invalid value is
+ * returned as a result; only a registry failure throws.
+ */
 public final class ValueDecoding {
     private static final int READERS_MAX = 200;
     private static final int UNUSABLE_MAX = 10_000;
     private static final ValueShape.Struct BYTES = ValueShape.asColumns(ValueShape.BINARY);
 
-    /** What became of a value. The schema's id is null if the value names none. */
+    /** The result of decoding a value. The schema id is null if the value has none. */
     public sealed interface Outcome {
         String schemaId();
     }
@@ -46,14 +49,18 @@ public final class ValueDecoding {
     /** For the values that name no schema. Null until this round has had one. */
     private PayloadReader ofPlainValues;
 
-    /** @param subject its newest version decodes the values that name no schema */
+    /**
+     * Creates the decoder of one topic.
+     *
+     * @param subject its newest version decodes the values without a schema id
+     */
     public ValueDecoding(SchemaFinder registry, String topic, Optional<String> subject) {
         this.registry = registry;
         this.topic = topic;
         this.subject = subject;
     }
 
-    /** Forgets the answers of the registry that may have changed. */
+    /** Clears the cached registry lookups that may have changed. */
     public void beginRound() {
         unusable.clear();
         ofPlainValues = null;
@@ -111,7 +118,7 @@ public final class ValueDecoding {
         } catch (DecodeException unusableSchema) {
             return true;
         } catch (IOException failed) {
-            // The reader of a topic without schemas needs no right to the registry.
+            // Reading a topic without schemas needs no permission on the registry.
             if (failed.getCause() instanceof LograftException refusal
                     && refusal.code().isDenial()) {
                 return false;

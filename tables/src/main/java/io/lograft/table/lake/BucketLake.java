@@ -14,11 +14,14 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Files in S3, through the client of tiered storage. It has one source of credentials, and searches for no other. */
+/**
+ * Stores the files of Iceberg tables in S3, using the client of tiered storage. It uses only the configured source of
+ * credentials.
+ */
 public final class BucketLake implements LakeStore {
     private static final Pattern URL = Pattern.compile("s3[an]?://([^/]+)/(.+)");
 
-    /** A failure that is reported costs the records of a whole round. */
+    /** Requests are retried, because a failure forces a whole round to be repeated. */
     private static final int ATTEMPTS = 3;
 
     private final S3Access access;
@@ -52,7 +55,10 @@ public final class BucketLake implements LakeStore {
         });
     }
 
-    /** After a lost answer, the next attempt finds the file of the first, and returns false. */
+    /**
+     * Creates the file unless it exists. After a lost response, the retry finds the first attempt's file, and returns
+     * false.
+     */
     @Override
     public boolean create(String url, byte[] content) throws IOException {
         return call(url, (bucket, key) -> bucket.putIfAbsent(key, List.of(ByteBuffer.wrap(content))));

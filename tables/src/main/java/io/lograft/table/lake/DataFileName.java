@@ -8,8 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The name of a data file that a worker has written: {@code lograft-TABLE-MILLISECONDS-RANDOM.parquet}. The upkeep
- * touches no file with another name, and none of another table in the same folder.
+ * The name of an Iceberg data file that a worker has written: {@code lograft-TABLE-MILLISECONDS-RANDOM.parquet}.
+ * Maintenance touches no file with another name, and none of another table in the same folder.
  */
 record DataFileName(UUID table, Instant written) {
     static final String PREFIX = "lograft-";

@@ -14,7 +14,7 @@ import org.apache.iceberg.io.DataWriter;
 import org.apache.iceberg.parquet.Parquet;
 
 /**
- * Writes rows of one day to Parquet files, one file at a time.
+ * Writes the rows of one day partition of an Iceberg table to Parquet files, one file at a time.
  *
  * <p>After a failed write, Parquet would close a file that no reader can open. So a writer that has thrown refuses to
  * finish. It need not be closed then, because its file is only in memory.
@@ -34,7 +34,11 @@ public final class DayWriter {
     private long rowCount;
     private boolean isBroken;
 
-    /** @param day since 1970; null for rows without a timestamp */
+    /**
+     * Creates the writer of one day.
+     *
+     * @param day days since 1970; null for rows without a timestamp
+     */
     DayWriter(Table table, PartitionSpec spec, Integer day, Instant now) {
         this.table = table;
         this.spec = spec;

@@ -16,7 +16,10 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 
-/** Files in a file system that has hard links. Iceberg's URLs are not percent-encoded. */
+/**
+ * Stores the files of Iceberg tables in a file system, which must support hard links. Iceberg's URLs are not
+ * percent-encoded.
+ */
 public final class DiskLake implements LakeStore {
     @Override
     public Optional<byte[]> read(String url) throws IOException {
@@ -57,7 +60,10 @@ public final class DiskLake implements LakeStore {
         return true;
     }
 
-    /** The name begins as the file's, so the upkeep also finds the draft of a data file that a crash has left. */
+    /**
+     * Returns a temporary path that starts with the file's name, so that maintenance also finds those that a crash has
+     * left.
+     */
     private static Path draftOf(Path file) throws IOException {
         createFolder(file.getParent());
         return file.resolveSibling(file.getFileName() + "." + UUID.randomUUID() + ".part");

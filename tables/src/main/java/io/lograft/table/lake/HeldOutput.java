@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.iceberg.io.PositionOutputStream;
 
-/** Holds a file in memory, and stores it when it is closed. A file that is never closed leaves nothing behind. */
+/**
+ * An Iceberg output stream that buffers a file in memory, and stores it on close. A file that is never closed leaves
+ * nothing behind.
+ */
 final class HeldOutput extends PositionOutputStream {
     private static final int PART_BYTES = 64 << 10;
 

@@ -4,9 +4,9 @@ import io.lograft.table.commit.TopicOrigin;
 import java.io.Closeable;
 import java.io.IOException;
 
-/** The way to the table of one topic. */
+/** Loads or creates the Iceberg table of one topic. */
 public interface LakeCatalog extends Closeable {
-    /** The table as it is now. If there is none, it is created for this topic. */
+    /** Loads the current table, and creates it for this topic if it does not exist. */
     LakeTable load(TopicOrigin origin) throws IOException;
 
     @Override

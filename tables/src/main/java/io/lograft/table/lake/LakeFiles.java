@@ -15,11 +15,11 @@ import org.apache.iceberg.io.PositionOutputStream;
 import org.apache.iceberg.io.SeekableInputStream;
 
 /**
- * The files of one table, as Iceberg asks for them. A file is read and written whole, so the worker needs no temporary
- * directory.
+ * Iceberg's {@code FileIO} on top of a {@link LakeStore}. Files are read and written whole, so the worker needs no
+ * temporary directory.
  *
- * <p>Iceberg deletes the manifests of a commit that it takes for refused. But a retry after a lost answer is refused
- * too, although the commit was made. So deletions wait for {@link #deleteRequested}.
+ * <p>Iceberg deletes the manifests of a commit that it believes was rejected. But a retry after a lost response is
+ * rejected too, although the commit succeeded. So deletions are deferred until {@link #deleteRequested}.
  */
 final class LakeFiles implements FileIO {
     private static final long serialVersionUID = 1;
@@ -40,7 +40,10 @@ final class LakeFiles implements FileIO {
         requested.add(url);
     }
 
-    /** Call this only if the table shows the change for which Iceberg has asked to delete them. */
+    /**
+     * Deletes the files that Iceberg wanted deleted. Call it only after confirming that the table has the corresponding
+     * change.
+     */
     void deleteRequested() throws IOException {
         for (String url = requested.poll(); url != null; url = requested.poll()) {
             store.delete(url);

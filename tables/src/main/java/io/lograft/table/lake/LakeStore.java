@@ -6,20 +6,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Whole files at their URLs. A write is durable when it returns, and readers never see a part of one. Thread-safe. */
+/**
+ * The storage for the files of Iceberg tables, which are read and written whole by URL. A write is atomic, and durable
+ * when it returns. Thread-safe.
+ */
 public interface LakeStore extends AutoCloseable {
-    /** Empty if there is no such file. */
+    /** Reads a file, or returns empty if it does not exist. */
     Optional<byte[]> read(String url) throws IOException;
 
     void write(String url, List<ByteBuffer> parts) throws IOException;
 
-    /** Returns false if the file exists. After a failure it may have been written. */
+    /** Creates a file, or returns false if it exists. After an exception it may have been written. */
     boolean create(String url, byte[] content) throws IOException;
 
     /** The names in a folder that begin with the prefix. */
     void list(String folderUrl, String prefix, Consumer<String> names) throws IOException;
 
-    /** A missing file is no failure. */
+    /** Deletes a file, if it exists. */
     void delete(String url) throws IOException;
 
     @Override

@@ -30,10 +30,12 @@ import org.apache.iceberg.types.TypeUtil;
 import org.apache.iceberg.util.SnapshotUtil;
 
 /**
- * A table with its position, as one round has loaded it.
+ * An Iceberg table as one round has loaded it. It commits data files atomically with the table's position, which is its
+ * source offsets.
  *
  * <p>The position is stored twice in each commit. The copy in the snapshot follows a rollback. The copy in the table's
- * properties is for the case that another program has rewritten the files, and has expired all snapshots of the workers.
+ * properties is for the case that another program has rewritten the files, and has expired all snapshots of the
+ * workers.
  */
 public final class LakeTable {
     static final String POSITION = "lograft.position";
@@ -149,12 +151,15 @@ public final class LakeTable {
         update.commit();
     }
 
-    /** The day counts from 1970, and is null for rows without a timestamp. */
+    /** Returns a writer for a day since 1970, which is null for rows without a timestamp. */
     public DayWriter writerOf(Integer day, Instant now) {
         return new DayWriter(table, byDay(), day, now);
     }
 
-    /** If somebody has changed the partitioning, the first one is still valid for new files. */
+    /**
+     * Returns the partition spec by day. It stays valid for new files even if the table's partitioning has been
+     * changed.
+     */
     PartitionSpec byDay() {
         return table.specs().values().stream()
                 .filter(spec -> spec.fields().size() == 1
@@ -202,7 +207,10 @@ public final class LakeTable {
         return DataFileName.of(file.location()).orElseThrow().isOlderThan(DataFileName.COMMIT_AGE_MAX, now);
     }
 
-    /** A catalog that has lost a change of the schema gives the ids of its columns to others. */
+    /**
+     * Returns true if the table and the files' schema are unchanged. A catalog that has lost a schema change reuses its
+     * column ids.
+     */
     private boolean isSame(Table current, Schema ofFiles) {
         Schema now = current.schemas().get(ofFiles.schemaId());
         return current.uuid().equals(id) && now != null && now.asStruct().equals(ofFiles.asStruct());

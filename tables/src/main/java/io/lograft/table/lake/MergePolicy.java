@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** Chooses which small files of one day are merged. Pure. */
+/** Chooses which small data files in one day of an Iceberg table are merged. Pure. */
 final class MergePolicy {
     /** Larger files are left alone. A file is read into memory whole. */
     static final long SMALL_BYTES = 16 << 20;
@@ -15,10 +15,10 @@ final class MergePolicy {
     private MergePolicy() {}
 
     /**
-     * The groups of which each becomes one file.
+     * Returns groups of files, each of which is merged into one.
      *
-     * @param isDayOver while a day lasts, a file is merged again only with as many bytes as it has. So a row is
-     *     rewritten a few times, and not every hour
+     * @param isDayOver if false, a file is merged only with at least its own size in other files, so that a row is
+     *     rewritten a few times and not every hour
      */
     static <F> List<List<F>> groups(List<F> small, ToLongFunction<F> size, boolean isDayOver) {
         List<F> files = new ArrayList<>(small);

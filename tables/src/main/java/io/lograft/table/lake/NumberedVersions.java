@@ -21,11 +21,12 @@ import org.apache.iceberg.io.FileIO;
 import org.apache.iceberg.io.LocationProvider;
 
 /**
- * The commits of a table without a catalog. The writer that creates {@code metadata/vN.metadata.json} has made commit N.
- * Readers find the newest version in {@code metadata/version-hint.text}.
+ * Iceberg's {@code TableOperations} for a table without a catalog. The writer that creates
+ * {@code metadata/vN.metadata.json} wins commit N. Readers find the newest version in
+ * {@code metadata/version-hint.text}.
  *
- * <p>Old versions are deleted, so a writer that was frozen can create one of them again. Therefore the newest version is
- * found by listing, and a commit counts as made only if it is the newest afterwards.
+ * <p>Old versions are deleted, so a writer that was frozen can create one of them again. Therefore the newest version
+ * is found by listing, and a commit counts as made only if it is the newest afterwards.
  */
 final class NumberedVersions implements TableOperations {
     static final int VERSIONS_KEPT = 100;
@@ -70,7 +71,10 @@ final class NumberedVersions implements TableOperations {
         }
     }
 
-    /** Iceberg notices a change by the identity of the metadata. A table that was recreated has the same numbers again. */
+    /**
+     * Replaces the metadata only if its version or bytes differ. Iceberg detects changes by object identity, and a
+     * recreated table reuses version numbers.
+     */
     private void adopt(long number, byte[] bytes) {
         if (number != version || !Arrays.equals(bytes, currentBytes)) {
             current = bytes == null
@@ -81,7 +85,7 @@ final class NumberedVersions implements TableOperations {
         }
     }
 
-    /** A writer may have died before it wrote the hint, or have written an old one late. */
+    /** Repairs the version hint. A writer may have died before writing it, or have written an old one late. */
     private void mendHint() throws IOException {
         String url = metadataFileLocation(HINT);
         byte[] hint = Long.toString(version).getBytes(StandardCharsets.UTF_8);

@@ -13,7 +13,10 @@ import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.io.CloseableIterable;
 
-/** Deletes the old data files of workers that no snapshot has: those that were merged, and those of refused commits. */
+/**
+ * Deletes the workers' old data files that no Iceberg snapshot references: those that were merged, and those of
+ * rejected commits.
+ */
 final class OrphanSweep {
     /** In a larger table, each sweep looks at a random part. */
     private static final int NAMES_MAX = 100_000;

@@ -6,7 +6,7 @@ import java.io.IOException;
 import org.apache.iceberg.BaseTable;
 import org.apache.iceberg.TableMetadata;
 
-/** A table that is known by its location alone. */
+/** Loads or creates an Iceberg table by its location alone, without a catalog service. */
 public final class PathCatalog implements LakeCatalog {
     private final LakeFiles files;
     private final NumberedVersions versions;

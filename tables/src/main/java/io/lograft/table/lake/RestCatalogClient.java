@@ -16,7 +16,7 @@ import org.apache.iceberg.rest.HTTPClient;
 import org.apache.iceberg.rest.RESTSessionCatalog;
 import org.apache.iceberg.rest.RESTUtil;
 
-/** A table in a REST catalog. The catalog's ideas of how to reach the files are ignored. */
+/** Loads or creates a table in an Iceberg REST catalog. It ignores the catalog's settings for file access. */
 public final class RestCatalogClient implements LakeCatalog {
     /** By default Iceberg's client waits without a limit, retries for half a minute, and reports each commit. */
     private static final Map<String, String> DEFAULTS = Map.of(

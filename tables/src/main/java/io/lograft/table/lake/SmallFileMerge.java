@@ -26,11 +26,14 @@ import org.apache.iceberg.parquet.Parquet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Rewrites the small files that workers have written. It leaves out files from which another program has deleted rows. */
+/**
+ * Merges the small data files that workers have written to an Iceberg table. It skips files from which another program
+ * has deleted rows.
+ */
 final class SmallFileMerge {
     private static final Logger LOG = LoggerFactory.getLogger(SmallFileMerge.class);
 
-    /** No records are written meanwhile, so the rest waits for the next time. */
+    /** The limit for one merge. No records are written meanwhile, so the rest waits for the next one. */
     private static final long BYTES_MAX = 256 << 20;
 
     private static final int CANDIDATES_MAX = 20_000;

@@ -12,14 +12,17 @@ import org.apache.iceberg.Table;
 import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.util.PropertyUtil;
 
-/** Expires old snapshots, and deletes their manifests. Their data files are left to the {@link OrphanSweep}. */
+/**
+ * Expires an Iceberg table's old snapshots, and deletes their manifests. Their data files are left to
+ * {@link OrphanSweep}.
+ */
 final class SnapshotExpiry {
     static final Duration USUAL_AGE = Duration.ofDays(1);
 
     /** Each commit rewrites the list of snapshots, and a backfill commits every few seconds. */
     private static final int SNAPSHOTS_MAX = 2_000;
 
-    /** Running queries still read the snapshots of this time. */
+    /** Snapshots are kept at least this long, because running queries may still read them. */
     private static final Duration AGE_MIN = Duration.ofHours(1);
 
     private SnapshotExpiry() {}
@@ -56,7 +59,7 @@ final class SnapshotExpiry {
                 now);
     }
 
-    /** Where the usual age holds, given the times of all snapshots. */
+    /** Returns the expiry cutoff for a table with the default snapshot age, given the times of all snapshots. */
     static long keptFromMs(List<Long> timesMs, Instant now) {
         long byAge = now.minus(USUAL_AGE).toEpochMilli();
         long byCount = timesMs.stream()

@@ -6,7 +6,10 @@ import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.TableUtil;
 import org.apache.iceberg.util.PropertyUtil;
 
-/** Keeps a table in order. Any step may fail or be overtaken, and then the table is as it was. */
+/**
+ * Maintains an Iceberg table: merges small files, expires snapshots, and deletes orphan files. A step that fails or
+ * conflicts with another writer leaves the table unchanged.
+ */
 public final class TableUpkeep {
     private TableUpkeep() {}
 

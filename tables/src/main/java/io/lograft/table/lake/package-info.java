@@ -1,8 +1,9 @@
 /**
- * Iceberg tables in a directory, a bucket or a REST catalog. Owned by: a table's thread.
+ * Stores Iceberg tables in a directory, an S3 bucket or a REST catalog. Owned by: a table's thread.
  *
- * <p>{@link io.lograft.table.lake.LakeCatalog} opens a {@link io.lograft.table.lake.LakeTable}, which stores rows together
- * with their position. {@link io.lograft.table.lake.TableUpkeep} merges and expires. All files pass through {@link
- * io.lograft.table.lake.LakeFiles}, so that neither Iceberg nor a catalog chooses credentials or deletes anything unasked.
+ * <p>{@link io.lograft.table.lake.LakeCatalog} opens a {@link io.lograft.table.lake.LakeTable}, which commits rows
+ * together with their source offsets. {@link io.lograft.table.lake.TableUpkeep} merges files and expires snapshots. All
+ * files pass through {@link io.lograft.table.lake.LakeFiles}, so that neither Iceberg nor a catalog chooses credentials
+ * or deletes files on its own.
  */
 package io.lograft.table.lake;

@@ -9,7 +9,10 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MirrorChange;
 import java.util.concurrent.CompletableFuture;
 
-/** Changes ACLs and users for mirrors. The audit log has "mirror NAME" in the place of the user. */
+/**
+ * Applies the ACL and user changes that a mirror copies from its source, and writes them to the audit log with "mirror
+ * NAME" as the user.
+ */
 record AuditedMirrorAccess(Gatekeeper gatekeeper, AccessChanges changes) implements LocalAccess {
     @Override
     public boolean isSuperUser(String user) {

@@ -82,9 +82,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One broker: the one place where its parts are made and joined. {@link #start} returns once everything runs; whether
- * the broker has been let in by the controller {@link BrokerReadiness} says. Safe for use by several threads; closing
- * it is the orderly stop and blocks for it.
+ * A running broker, like Kafka's {@code BrokerServer}. It creates, wires, starts and stops all components.
+ * {@link #start} returns once they run, and {@link BrokerReadiness} shows whether the controller has unfenced the
+ * broker. Closing it performs a controlled shutdown, and blocks until that is done. Thread-safe.
  */
 public final class BrokerNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerNode.class);
@@ -129,7 +129,7 @@ public final class BrokerNode implements AutoCloseable {
     /**
      * Starts a broker.
      *
-     * @param fatal told when an invariant is broken or the storage fails; expected to end the process
+     * @param fatal called when an invariant is broken or the storage fails; expected to end the process
      */
     public static BrokerNode start(ConfigReading reading, Consumer<Throwable> fatal)
             throws IOException, ConfigException {
@@ -324,7 +324,7 @@ public final class BrokerNode implements AutoCloseable {
         rest = new RestEndpoint(config, security, fatal);
     }
 
-    /** What an unfenced broker still waits for; empty for nothing. */
+    /** Returns why an unfenced broker is not ready yet, or an empty string. */
     private String lastObstacle() {
         String ofVoter = controller.obstacle(session.image().index());
         return ofVoter.isEmpty() ? kafka.obstacle() : ofVoter;
@@ -407,7 +407,7 @@ public final class BrokerNode implements AutoCloseable {
                 fatal);
     }
 
-    /** Each on a thread of its own, as a disk that hangs must not hold up more than its reserve. */
+    /** Checks each disk reserve periodically on its own thread, so that a hung disk blocks nothing else. */
     private void keepReserves(List<DiskReserve> reserves) {
         Map<DiskReserve, Long> lackingBytes = new HashMap<>();
         reserves.forEach(reserve -> lookLater(reserve, systemThreads.workers("reserve", 1), lackingBytes));
@@ -420,7 +420,7 @@ public final class BrokerNode implements AutoCloseable {
                     long lacking = look(reserve);
                     metadataLoop.execute(() -> {
                         lackingBytes.put(reserve, lacking);
-                        // Which of them share a disk is not asked: at worst records are refused a little early.
+                        // The sum ignores which reserves share a disk. At worst, records are refused a little early.
                         member.hosts().withhold(lackingBytes.values().stream().reduce(0L, Long::sum));
                         lookLater(reserve, thread, lackingBytes);
                     });
@@ -431,7 +431,7 @@ public final class BrokerNode implements AutoCloseable {
         try {
             return reserve.look();
         } catch (IOException unknown) {
-            // Whether the disk is still good is found out by what has to be written to it.
+            // A failed disk is detected by the next write to it.
             LOG.debug("cannot check the reserve of a disk: {}", unknown.toString());
             return 0;
         }
@@ -454,13 +454,15 @@ public final class BrokerNode implements AutoCloseable {
         return InetSocketAddress.createUnresolved(listener.isAllInterfaces() ? LOOPBACK : listener.host(), grpcPort());
     }
 
-    /** The same, for the clients that serve the simple API and the console. */
+    /** Returns the local gRPC address as text, for the internal clients behind the simple API and the console. */
     private String ownAddress() {
         InetSocketAddress own = ownListener();
         return AddressText.of(own.getHostString(), own.getPort());
     }
 
-    /** The orderly stop: leaderships move away first, then the logs are flushed and marked as cleanly stopped. */
+    /**
+     * Performs a controlled shutdown: moves leaderships away, then flushes the logs and marks them as cleanly stopped.
+     */
     @Override
     public void close() {
         LOG.info("broker {} is stopping", config.brokerId());
@@ -489,7 +491,7 @@ public final class BrokerNode implements AutoCloseable {
         }
     }
 
-    /** Ends everything without ceremony. */
+    /** Closes all components, without a controlled shutdown. */
     private void abandon() {
         mirrors.runtime().close();
         logService.close();

@@ -26,7 +26,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Collects what this broker's coordinators of groups and queues have for a backup. Safe for use by several threads. */
+/**
+ * Collects the offsets of groups and queues from this broker's coordinators, for a backup to remote storage.
+ * Thread-safe.
+ */
 public record CoordinatedOffsets(
         Supplier<CompletableFuture<List<Snapshot<GroupStanding>>>> groups,
         Supplier<CompletableFuture<List<Snapshot<QueueStateShard.Start>>>> queues,
@@ -85,7 +88,10 @@ public record CoordinatedOffsets(
         return new ShardOffsets(BackupKeys.QUEUES, shard.partition(), shard.leaderEpoch(), offsets, outputs, Set.of());
     }
 
-    /** A consumer may commit after a restore what it has read before. Only its epoch shows that, and no backup has it. */
+    /**
+     * Caps a committed offset at the end of the records that a restore has kept. A consumer may commit, after a
+     * restore, an offset that it read before. Only the commit's leader epoch reveals that, and backups do not store it.
+     */
     private static long offsetOf(PartitionId partition, CommittedOffset committed, ClusterImage now) {
         return committed.leaderEpoch() < 0
                 ? committed.offset()

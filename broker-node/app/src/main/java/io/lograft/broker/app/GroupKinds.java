@@ -6,7 +6,7 @@ import io.lograft.broker.group.classic.ClassicGroup;
 import io.lograft.broker.group.consumer.ConsumerGroup;
 import io.lograft.broker.group.share.ShareGroup;
 
-/** Which class a kind of group is. */
+/** Creates a classic, consumer or share group for the group coordinator. */
 final class GroupKinds {
     private GroupKinds() {}
 

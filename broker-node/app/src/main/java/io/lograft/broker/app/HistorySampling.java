@@ -6,7 +6,10 @@ import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Has a sample taken once in each step of the history, on a virtual thread. Owned by: the metadata loop. */
+/**
+ * Triggers one sample of the broker's metrics history in each time step, on a virtual thread. Owned by: the metadata
+ * loop.
+ */
 final class HistorySampling {
     private static final Logger LOG = LoggerFactory.getLogger(HistorySampling.class);
 
@@ -19,7 +22,10 @@ final class HistorySampling {
         this.sample = sample;
     }
 
-    /** To be called about once a second. While a sample waits for slow leaders, no other queues up behind it. */
+    /**
+     * Starts a sample if a new step has begun and the previous sample, which may wait for slow leaders, is done. Call
+     * it about once a second.
+     */
     void look(long wallMs) {
         long step = wallMs / Timeline.STEP_MS;
         if (step != lastStep && lastSample.isDone()) {

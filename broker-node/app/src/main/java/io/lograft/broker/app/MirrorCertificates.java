@@ -14,7 +14,10 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 
-/** Finds the certificates and keys that a mirror's client file names, and puts them into settings that Java's client takes. */
+/**
+ * Resolves the certificate and key files that a mirror's {@code client.properties} names, and converts them into
+ * settings for Kafka's Java client.
+ */
 record MirrorCertificates(Mirror.Source source, Path directory, Map<String, String> settings) {
     private static final String TRUST_STORE = "ssl.truststore.location";
     private static final String KEY_STORE = "ssl.keystore.location";
@@ -22,7 +25,7 @@ record MirrorCertificates(Mirror.Source source, Path directory, Map<String, Stri
     private static final String CERTIFICATE = "ssl.certificate.location";
     private static final String KEY = "ssl.key.location";
 
-    /** Changes the settings. Java's own keys count before those of librdkafka. */
+    /** Updates the settings in place. The Java client's keys take precedence over librdkafka's. */
     void resolve() {
         if (!settings.getOrDefault("security.protocol", "").endsWith("SSL")) {
             return;

@@ -58,7 +58,7 @@ public record MirrorFiles(Optional<String> directory) {
         return settings;
     }
 
-    /** A relative path begins in the directory, as that of a certificate does. */
+    /** Resolves a relative keytab path against the configuration directory, as for certificates. */
     private String withWholeKeytabPath(String jaasEntry) {
         String start = Path.of(directory.orElseThrow()).toAbsolutePath() + "/";
         return RELATIVE_KEYTAB.matcher(jaasEntry).replaceFirst("$1" + Matcher.quoteReplacement(start));

@@ -26,7 +26,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
-/** Connects each mirror that has a schema registry at its source to this broker's own. Safe for use by several threads. */
+/**
+ * Creates and caches, for each mirror source that has a schema registry, the copier that imports its schemas into this
+ * cluster's registry. Thread-safe.
+ */
 final class MirrorRegistries {
     private static final String URL = OperationsSettingTable.SCHEMA_REGISTRY_URL.key();
     private static final List<String> USER_INFO =
@@ -48,7 +51,10 @@ final class MirrorRegistries {
         this.threads = threads;
     }
 
-    /** Why this cluster must give no id now: the source could give the same one to another schema. */
+    /**
+     * Returns why this cluster must not assign schema ids now, if a mirror is copying schemas. Its source could assign
+     * the same id to another schema.
+     */
     static Optional<String> idBan(ClusterImage image) {
         return copying(image)
                 .findFirst()
@@ -63,19 +69,22 @@ final class MirrorRegistries {
                         && !mirror.source().registryUrl().isEmpty());
     }
 
-    /** Empty for a source without a registry. */
+    /** Returns the source's schema copier, or empty if it has no registry. */
     Optional<SourceSchemas> of(Mirror.Source source) {
         return source.registryUrl().isEmpty()
                 ? Optional.empty()
                 : Optional.of(copiers.computeIfAbsent(source, Copier::new));
     }
 
-    /** A later mirror of the same source must compare the ids again. */
+    /** Drops the copiers of ended mirrors, because a later mirror of the same source must compare the ids again. */
     void forgetEnded(ClusterImage image) {
         copiers.keySet().retainAll(copying(image).map(Mirror::source).toList());
     }
 
-    /** Whoever creates a mirror chooses the URL, so the file's credentials go only to the URLs that the file lists. */
+    /**
+     * Creates a client for the source's registry. The mirror's creator chooses the URL, so the file's credentials are
+     * sent only to URLs that the file lists.
+     */
     static HttpRegistry registryOf(String urls, Map<String, String> file) {
         List<RegistryAddress> addresses = RegistryAddress.parseAll(urls);
         boolean isListed = file.containsKey(URL)

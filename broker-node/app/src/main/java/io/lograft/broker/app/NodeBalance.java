@@ -30,7 +30,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToDoubleFunction;
 
-/** Joins the balancer to its broker's other parts. */
+/**
+ * Creates the controller's replica balancer, and connects it to the broker's metadata quorum, peers, metrics and gRPC
+ * services.
+ */
 final class NodeBalance implements BalancerPort {
     private static final int VOTER_CHANGE_MS = 60_000;
 

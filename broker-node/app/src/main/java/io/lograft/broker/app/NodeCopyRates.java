@@ -9,7 +9,10 @@ import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
 import java.util.function.Function;
 
-/** Keeps a broker's rates for copies at its setting, and lowers them while its commits are slow. Owned by: metadata loop. */
+/**
+ * Applies {@code balance.copy.bytes.per.second} to the throttles for replicas that are catching up, and lowers the rate
+ * while this broker's commits are slow. Owned by: metadata loop.
+ */
 final class NodeCopyRates {
     private static final long LOOK_MS = 1_000;
 

@@ -16,7 +16,7 @@ import io.lograft.metadata.ratis.MetadataQuorum;
 import java.io.File;
 import java.nio.file.Path;
 
-/** Registers the metrics that are read off the parts of a broker at each scrape. */
+/** Registers the broker's gauges for partitions, storage, the scrub and metadata. They are evaluated at each scrape. */
 record NodeGauges(BrokerMetrics metrics, BrokerConfig config, BrokerSession session) {
 
     void ofPartitions(PartitionRegistry registry) {

@@ -46,7 +46,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Joins what a broker shows its operators, and follows what they change while it runs. */
+/**
+ * Creates and connects a broker's monitoring: the metrics scrape, the event log, the metrics history, and the
+ * operations and diagnostics services. It also applies dynamic logging settings.
+ */
 final class NodeInsight implements AutoCloseable {
     private static final long LOOK_MS = 1_000;
     private static final long GROUPS_MS_MAX = 1_000;
@@ -151,7 +154,7 @@ final class NodeInsight implements AutoCloseable {
         return service;
     }
 
-    /** All metrics. Blocks while the leaders are asked for lag, five seconds at most. */
+    /** Returns all metrics. Blocks for up to five seconds while it queries the leaders for consumer lag. */
     String scrape(HttpEndpoints.Detail detail) {
         ClusterImage image = parts.session().image();
         CompletableFuture<TransactionBacklog> backlog =
@@ -192,7 +195,10 @@ final class NodeInsight implements AutoCloseable {
         history.recordLags(wallMs, GroupLags.of(standings(), image, leaders));
     }
 
-    /** Without a controller no leader confirms its offsets, and the scrape that tells so must not wait for them. */
+    /**
+     * Returns no groups if there is no controller. No leader confirms its offsets then, and the scrape that reports the
+     * outage must not wait for them.
+     */
     private List<GroupStanding> standings() {
         return parts.session().controller().isPresent()
                 ? parts.coordinators().standings(GROUPS_MS_MAX).join()

@@ -20,7 +20,7 @@ import io.lograft.broker.service.read.ReadSource;
 import java.security.SecureRandom;
 import java.util.function.Consumer;
 
-/** Joins a broker's mirrors to its other parts. */
+/** Creates the runtime and the gRPC service for mirrors, and connects them to the rest of the broker. */
 record NodeMirrors(MirrorRuntime runtime, BindableService service) {
     private static final long FETCH_BYTES_MIN = 16L << 20;
 

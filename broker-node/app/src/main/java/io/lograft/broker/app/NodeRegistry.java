@@ -37,7 +37,10 @@ import io.lograft.model.InternalTopic;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** Joins a broker's schema registry to its other parts. */
+/**
+ * Creates the built-in schema registry with its store, threads, gRPC services and REST listener, and connects it to the
+ * rest of the broker.
+ */
 final class NodeRegistry implements AutoCloseable {
     private static final long FOLLOW_MS = 1_000;
     private static final int SEGMENT_BYTES = 16 << 20;
@@ -48,7 +51,7 @@ final class NodeRegistry implements AutoCloseable {
     private final NodeSecurity security;
     private final Workers checks;
 
-    /** The calls of clients wait for those of brokers, so each kind has its own places. */
+    /** Client calls wait for inter-broker calls, so each kind has its own concurrency limit. */
     private final BoundedTasks clientCalls;
 
     private final BoundedTasks brokerCalls;
@@ -61,7 +64,7 @@ final class NodeRegistry implements AutoCloseable {
     private final LedSchemaLog ledLog;
     private final RegistryEndpoint endpoint;
 
-    /** Listens nowhere yet. */
+    /** Creates the registry without opening its listener. */
     NodeRegistry(
             NodeServices.Parts parts,
             LeaderOffsets offsets,

@@ -37,7 +37,10 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Joins a broker's backups and restores to its other parts. It starts no thread until one of them has work. */
+/**
+ * Creates the components that back up to and restore from remote storage, and connects them to the rest of the broker.
+ * No thread starts until there is work.
+ */
 record NodeRestores(
         NodeServices.Parts parts,
         PartitionServices partitions,
@@ -47,7 +50,7 @@ record NodeRestores(
         SchemaStore schemas) {
     private static final int BACKUP_THREADS = 2;
 
-    /** Runs them if the broker has a store. */
+    /** Creates the backups, and starts them if remote storage is configured. */
     Backups startBackups(BrokerMetrics metrics) {
         RemoteConfig config = parts.config().remote();
         Executor writers = threads.workers("backup", BACKUP_THREADS);

@@ -18,14 +18,14 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Gathers this broker's part of a debug bundle. A broker in trouble may hang in one file, most likely the metrics, so
- * each file has a thread and a time limit of its own. Secrets are hidden here, before they leave the broker. Safe for use
- * by several threads.
+ * Collects this broker's files for a debug bundle: process info, settings, events, metrics, threads and recent log
+ * lines. On an unhealthy broker any of them may hang, most likely the metrics, so each has its own thread and timeout.
+ * Secrets are redacted before they leave the broker. Thread-safe.
  */
 final class OwnReport {
     private static final long FILE_MS_MAX = 10_000;
 
-    /** With the other files, the answer stays below the size of a message that clients accept. */
+    /** Keeps the whole response below the message size that clients accept. */
     private static final int FILE_LENGTH_MAX = 4 << 20;
 
     private final BrokerId self;
@@ -34,7 +34,7 @@ final class OwnReport {
     private final Supplier<String> metrics;
     private final Executor threads;
 
-    /** Callers share a report that is under way, which limits the threads and the memory. Null while there is none. */
+    /** The report in progress, or null. Concurrent callers share it, which limits threads and memory. */
     private CompletableFuture<DiagnoseBrokerResponse> underWay;
 
     OwnReport(

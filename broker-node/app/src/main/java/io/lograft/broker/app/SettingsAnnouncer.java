@@ -60,14 +60,14 @@ final class SettingsAnnouncer {
     }
 
     /**
-     * Completes when this node may be let in. A new controller-only node waits until the metadata have its role, or it
-     * could be given replicas. One that was a member before does not wait, so that a rolling upgrade goes on.
+     * Completes when this node may be unfenced. A new controller-only node waits until its role is in the metadata, or
+     * it could be given replicas. An existing member does not wait, so that a rolling upgrade can continue.
      */
     CompletableFuture<Void> roleKnown() {
         return roleKnown;
     }
 
-    /** Asks for the change where one is needed; a request that failed is repeated by the next call. */
+    /** Submits the settings that differ from the metadata. The next call retries a failed request. */
     void announce() {
         ClusterImage image = session.image();
         Optional<BrokerImage> registered = image.broker(self).filter(own -> own.epoch() == session.brokerEpoch());

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Warns of stored settings that are beyond a limit, as an earlier version or a mirror may have written them. Owned by:
- * metadata loop.
+ * Logs a warning for each setting in the metadata whose value exceeds what Lograft supports. An earlier version or a
+ * mirror may have stored it. Owned by: metadata loop.
  */
 final class StoredExcesses implements ImageListener {
     private final Consumer<String> warnings;

@@ -5,7 +5,10 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.model.BrokerId;
 import io.lograft.model.TopicPartition;
 
-/** What the {@link Balancer} wants done. An effect that fails needs no answer, as the next round finds the state unchanged. */
+/**
+ * An action that the {@link Balancer} requests, such as moving replicas or changing voters. A failure needs no
+ * handling, because the next round finds the state unchanged.
+ */
 public sealed interface BalanceEffect {
     /** A change of the metadata. */
     record Submit(MetadataCommand command) implements BalanceEffect {}

@@ -12,8 +12,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What one controller has seen since its election. Nothing here is needed for safety: a new controller starts with an
- * empty memory, and only waits longer before it makes an optional move.
+ * What the balancer has observed since this controller was elected: broker reports, average traffic, availability and
+ * recent moves. None of it is needed for safety. A new controller starts without it, and only waits longer before
+ * optional moves.
  */
 final class BalanceMemory {
     /** Load is evened out by its average over about this time, and only once it was watched for as long. */
@@ -58,7 +59,7 @@ final class BalanceMemory {
                                 average.read() + weight * (now.read() - average.read()))));
     }
 
-    /** Follows the brokers and the moves, and drops what is gone. */
+    /** Updates the brokers' availability, and drops entries for removed brokers, deleted topics and old moves. */
     void observe(ClusterImage image, long nowMs) {
         Stream.of(reports, reportedMs, presences)
                 .forEach(known -> known.keySet().retainAll(image.brokers().keySet()));

@@ -8,7 +8,10 @@ import io.lograft.model.TopicPartition;
 import java.util.List;
 import java.util.Map;
 
-/** The one planner of moves: for the controller's rounds, for {@code cluster rebalance} and for {@code broker decommission}. */
+/**
+ * Plans replica moves for the controller's healing rounds, for {@code cluster rebalance} and for {@code broker
+ * decommission}.
+ */
 public final class BalancePlanner {
     /** For a plan that a command makes by itself. No broker is waited for, and the sizes of disks are not known. */
     private static final BalanceSettings OF_A_COMMAND =
@@ -16,7 +19,7 @@ public final class BalancePlanner {
 
     private BalancePlanner() {}
 
-    /** The moves that an order needs, and the partitions for which there is none. */
+    /** The moves that an operator's request needs, and the partitions that cannot be moved. */
     public record Plan(List<PlannedMove> moves, Map<MoveHoldup, List<TopicPartition>> holdups) {
         /** The partitions that stay for this cause, by name. */
         public List<TopicPartition> staying(MoveHoldup.Obstacle obstacle) {

@@ -67,7 +67,10 @@ public record BalanceSettings(Mode mode, long deadAfterMs, int diskPercent, long
         return new BalanceSettings(other, deadAfterMs, diskPercent, copyBytesPerSecond);
     }
 
-    /** How long a broker may be down. Somebody stopped one that shut down cleanly, and probably starts it again. */
+    /**
+     * Returns how long a broker may be down before it counts as dead. That is longer after a clean shutdown, since an
+     * operator will probably restart it.
+     */
     long downMsMax(BrokerImage broker) {
         return broker.isStoppedOrderly() ? CLEAN_STOP_FACTOR * deadAfterMs : deadAfterMs;
     }

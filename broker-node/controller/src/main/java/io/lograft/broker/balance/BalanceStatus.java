@@ -14,11 +14,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What one round of the controller found and decided.
+ * The findings and decisions of one balancer round, for operators.
  *
- * @param notes sentences about the whole cluster
- * @param brokers those about which there is something to say
- * @param holdups the partitions that should move and do not, by the cause
+ * @param notes messages about the whole cluster
+ * @param brokers the brokers that are not in their normal state
+ * @param holdups the partitions that should move but cannot, by reason
  */
 public record BalanceStatus(
         BalanceSettings settings,
@@ -28,10 +28,10 @@ public record BalanceStatus(
         Map<MoveHoldup, List<TopicPartition>> holdups) {
 
     /**
-     * A move that is under way, or that the controller advises.
+     * A move that is in progress, or that the controller advises.
      *
-     * @param secondsLeft at the full rate, which it shares with the other copies to the same broker
-     * @param waitsFor a broker of the target that is down or drained
+     * @param secondsLeft the estimate at the full rate, shared with the other copies to the same broker
+     * @param waitsFor a target broker that is down or drained
      */
     public record Move(
             TopicPartition partition,
@@ -102,7 +102,10 @@ public record BalanceStatus(
                 layout.holdups());
     }
 
-    /** Other files count too, so this can happen to a small cluster on a machine that is used for something else. */
+    /**
+     * Returns a note about brokers whose disks are too full to receive replicas. Other files count too, so this can
+     * affect a small cluster on a shared machine.
+     */
     private static Optional<String> fullDisksNote(Layout layout) {
         double shareMax = layout.settings().healingShare();
         List<String> full = layout.takers().stream()
@@ -117,12 +120,12 @@ public record BalanceStatus(
                                 + " % full; free some space, or raise balance.disk.max.percent");
     }
 
-    /** The moves that are under way. */
+    /** Returns the moves in progress, without those that are only advised. */
     public Stream<Move> underWay() {
         return moves.stream().filter(move -> !move.isAdvice());
     }
 
-    /** How many partitions cannot be healed or decommissioned unless somebody acts. */
+    /** Returns the number of partitions that cannot be healed or decommissioned without an operator. */
     public long blockedCount() {
         return holdups.entrySet().stream()
                 .filter(held -> held.getKey().isBlocking())

@@ -98,7 +98,7 @@ public final class Balancer {
         return new Situation(image, settings, memory, nowMs);
     }
 
-    /** After a gap the controller knows as little as a new one, and listens first. */
+    /** Discards all observations after a jump in time, so that the grace period of a new controller applies again. */
     private void passTime(long nowMs) {
         if (Math.abs(nowMs - lastMs) > GAP_MS_MAX) {
             memory = new BalanceMemory(nowMs);

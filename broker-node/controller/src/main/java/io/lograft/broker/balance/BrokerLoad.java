@@ -1,7 +1,7 @@
 package io.lograft.broker.balance;
 
 /**
- * What replicas or leaderships cost their broker.
+ * The load that replicas or leaderships put on a broker: disk bytes, traffic and count.
  *
  * @param traffic in bytes a second
  */

@@ -10,11 +10,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the controller makes of a broker that is down, in maintenance, retiring, being filled or a voter's stand-in.
+ * The healing status of a broker that is down, in maintenance, retiring, being filled or standing in for a voter, as
+ * shown to operators.
  *
  * @param downSinceMs 0 for a live broker
- * @param deadAtMs from when on it counts as dead; 0 for a live broker
- * @param text what happens to it and when, as the rest of a sentence about it
+ * @param deadAtMs the time from which it counts as dead; 0 for a live broker
+ * @param text what will happen to it and when, as a sentence without its subject
  */
 public record BrokerOutlook(BrokerId broker, long downSinceMs, long deadAtMs, HealingState state, String text) {
 

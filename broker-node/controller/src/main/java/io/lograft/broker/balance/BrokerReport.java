@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a broker tells the controller of its disks and its traffic.
+ * A broker's report of its disk usage and partition traffic, for the balancer.
  *
- * @param rates of the partitions that it leads
- * @param isMovingBetweenDisks it is copying a replica from one of its log directories to another
+ * @param rates the traffic of the partitions that it leads
+ * @param isMovingBetweenDisks it is copying a replica between its log directories
  */
 public record BrokerReport(List<Disk> disks, Map<PartitionId, Rates> rates, boolean isMovingBetweenDisks) {
     /** Stands for the report of a broker that has sent none. */

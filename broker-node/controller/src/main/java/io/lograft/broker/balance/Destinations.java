@@ -11,13 +11,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Finds the broker that takes over one replica. */
+/** Chooses the destination broker for a replica that the balancer moves. */
 final class Destinations {
     private Destinations() {}
 
     /**
-     * Moves the replica in the layout, or says what is in the way. Racks decide first, so the replica waits for a busy
-     * broker in the right rack. Then the broker with the fewest replicas for its size gets it.
+     * Moves the replica in the layout, or returns why it cannot move. Racks take priority, so the replica waits for a
+     * busy broker in the right rack. Among equals, the broker with the fewest replicas for its capacity gets it.
      *
      * @param leaving all brokers that leave the partition's target, whose racks do not count
      */
@@ -51,7 +51,7 @@ final class Destinations {
         return Optional.empty();
     }
 
-    /** The replica that needs a place, and the brokers that come into question. */
+    /** The source and reason of a move, and a filter for its destinations. */
     record Search(PlannedBroker from, MoveReason reason, Predicate<PlannedBroker> isAllowed) {}
 
     /** The brokers that the partition could get. One that its move would drop may stay instead, if it is in sync. */

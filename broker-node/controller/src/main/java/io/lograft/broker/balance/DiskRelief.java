@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Moves replicas off disks that are nearly full, the largest first. Another disk of the same broker is preferred. */
+/** Plans moves of replicas off nearly full disks, largest first. It prefers another disk of the same broker. */
 final class DiskRelief {
     /** If replicas take less of a disk than this, other files have filled it, and moves would not help. */
     private static final double REPLICA_SHARE_MIN = 0.01;
@@ -67,7 +67,10 @@ final class DiskRelief {
                 layout.holdUp(partition, new MoveHoldup(MoveReason.FULL_DISK, broker, obstacle)));
     }
 
-    /** One at a time, as the broker copies them one after the other. */
+    /**
+     * Plans at most one move to another disk of this broker, which copies one replica at a time. Returns true if it
+     * did.
+     */
     private boolean moveWithinBroker(List<PlannedPartition> largestFirst) {
         for (PlannedPartition partition : largestFirst) {
             Optional<PlannedDisk> other = broker.diskFor(

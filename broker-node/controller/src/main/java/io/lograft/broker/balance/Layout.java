@@ -19,7 +19,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The cluster as it will be once all moves have ended. The steps of one plan change it, and see each other's changes. */
+/**
+ * The balancer's model of the cluster as it will be once all moves have ended. The steps of one plan modify it, and see
+ * each other's changes.
+ */
 final class Layout {
     static final Racks<PlannedBroker> RACKS = new Racks<>(PlannedBroker::rack);
 
@@ -96,7 +99,7 @@ final class Layout {
         return takers;
     }
 
-    /** By name. */
+    /** Returns all partitions, ordered by name. */
     List<PlannedPartition> partitions() {
         return partitions;
     }
@@ -140,12 +143,12 @@ final class Layout {
         return diskMoves;
     }
 
-    /** The new brokers that do not have their share yet. The caller changes it. */
+    /** Returns the mutable set of new brokers that do not yet have their share. */
     Set<BrokerId> filling() {
         return filling;
     }
 
-    /** Sentences about the whole cluster. The caller adds to it. */
+    /** Returns the mutable list of messages about the whole cluster. */
     List<String> notes() {
         return notes;
     }

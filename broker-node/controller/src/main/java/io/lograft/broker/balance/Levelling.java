@@ -8,14 +8,14 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 
-/** Moves replicas and preferred leaders from brokers that carry much to those that carry little, the heaviest first. */
+/** Plans moves of replicas and preferred leaders from heavily to lightly loaded brokers, heaviest partition first. */
 final class Levelling {
     private final Layout layout;
     private final MoveReason reason;
     private final List<PlannedBroker> takers;
     private final Wish wish;
 
-    /** Whether a move between two brokers serves the purpose. */
+    /** Decides whether a move between two brokers is allowed. */
     interface Wish {
         Wish ANY = (scale, from, to) -> true;
 
@@ -29,13 +29,13 @@ final class Levelling {
         this.wish = wish;
     }
 
-    /** True if a replica moves. No move makes the spread over the racks worse. */
+    /** Evens out the replicas without worsening the rack spread. Returns true if any replica moves. */
     boolean levelReplicas() {
         Scale scale = Scale.ofReplicas(layout, reason);
         return repeat(partition -> scale.weight(partition.asReplica()), partition -> moveReplica(scale, partition));
     }
 
-    /** True if a partition gets another preferred leader. */
+    /** Evens out the preferred leaders. Returns true if any changes. */
     boolean levelLeaders() {
         Scale scale = Scale.ofLeaderships(layout, reason);
         return repeat(partition -> scale.weight(partition.asLeadership()), partition -> moveLeader(scale, partition));
@@ -43,7 +43,7 @@ final class Levelling {
 
     /** Improves one partition after the other, until none gets better. */
     private boolean repeat(ToDoubleFunction<PlannedPartition> weight, Predicate<PlannedPartition> improve) {
-        // Among equals by number, so that a new broker gets a part of each topic and not all of one.
+        // Ties are ordered by partition number, so that a new broker gets a part of each topic and not all of one.
         List<PlannedPartition> order = layout.partitions().stream()
                 .filter(this::isMovable)
                 .sorted(Comparator.comparingDouble(weight)

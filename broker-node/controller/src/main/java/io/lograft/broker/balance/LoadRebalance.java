@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Fills new brokers, and evens out load if the mode asks for it. Both begin far from balance and end close to it, so a
- * cluster that hovers at one limit does not move for ever.
+ * Plans the moves that fill new brokers, and that even out load if the balance mode requests it. Both start at a large
+ * imbalance and stop at a small one, so a cluster near a threshold does not move replicas forever.
  */
 final class LoadRebalance {
     /** A broker counts as new if it lacks this part of its fair share of replicas or of bytes. */
@@ -38,8 +38,9 @@ final class LoadRebalance {
     }
 
     /**
-     * A few large partitions cannot be shared evenly, so missing bytes count only if moves could supply them. The mode
-     * even supplies them itself, and weighs them against traffic; filling would undo that again and again.
+     * Returns true if a broker has so little that it should be filled. Missing bytes count only if moves could supply
+     * them, since a few large partitions cannot be shared evenly. They do not count in mode {@code even}, which weighs
+     * bytes against traffic, and which filling would keep undoing.
      */
     private static boolean isNew(Layout layout, Scale scale, PlannedBroker broker) {
         return scale.isShortOrOver(broker, -NEW_FRACTION)
@@ -62,7 +63,7 @@ final class LoadRebalance {
                 .sum();
     }
 
-    /** Why the loads of now say little about those of later. */
+    /** Returns the reason, if any, why the current loads are too unsettled to plan with. */
     private static Optional<String> unrest(Layout layout) {
         for (PlannedPartition partition : layout.partitions()) {
             if (partition.isWhole() && !partition.isChanged()) {
@@ -123,7 +124,7 @@ final class LoadRebalance {
         }
     }
 
-    /** Leaders come first, as they copy nothing. */
+    /** Evens out the load. Leaderships move first, because that copies no data. */
     private static void evenOut(Layout layout) {
         BalanceMemory memory = layout.situation().memory();
         long fromMs = memory.beganMs() + BalanceMemory.AVERAGE_MS;

@@ -5,13 +5,13 @@ import io.lograft.model.BrokerId;
 import java.time.Instant;
 
 /**
- * Why a replica that should leave its broker stays there.
+ * The reason why the balancer cannot move a replica that should leave its broker.
  *
- * @param need why it should leave
- * @param untilMs when the obstacle ends by itself; 0 if that is not known
+ * @param need why the replica should leave
+ * @param untilMs when the cause ends by itself; 0 if that is unknown
  */
 public record MoveHoldup(MoveReason need, BrokerId broker, Obstacle obstacle, long untilMs) {
-    /** What is in the way. */
+    /** The condition that blocks the move. */
     public enum Obstacle {
         NOT_DEAD_YET(false, "the controller waits for it", ""),
         MAINTENANCE(false, "the broker is in maintenance", ""),
@@ -51,12 +51,12 @@ public record MoveHoldup(MoveReason need, BrokerId broker, Obstacle obstacle, lo
         this(need, broker.id(), obstacle, 0);
     }
 
-    /** True if a replica is missing or must leave, and that will not change unless somebody acts. */
+    /** Returns true if a replica is missing or must leave, and only an operator can unblock the move. */
     public boolean isBlocking() {
         return obstacle.needsOperator && !need.isOptional() && need != MoveReason.OPERATOR;
     }
 
-    /** Such as "broker 3 is down, but no other broker has room on its disks". */
+    /** Returns a description, such as "broker 3 is down, but no other broker has room on its disks". */
     public String text() {
         String trouble = switch (need) {
             case DEAD_BROKER -> "is down";
@@ -70,7 +70,7 @@ public record MoveHoldup(MoveReason need, BrokerId broker, Obstacle obstacle, lo
                 + (untilMs > 0 ? " until " + time(untilMs) : "");
     }
 
-    /** What an operator can do; empty if the obstacle passes by itself. */
+    /** Returns what an operator can do, or an empty string if the cause ends by itself. */
     public String cure() {
         return obstacle.cure;
     }

@@ -3,15 +3,18 @@ package io.lograft.broker.balance;
 import java.util.List;
 
 /**
- * Recognizes a failure that is probably the network's. Copying would not help then: it would load the remaining brokers
- * and leave a worse layout, while the others still have their data.
+ * Detects that so many brokers, or a whole rack, are down that the network has probably failed. Healing would then only
+ * load the remaining brokers and worsen the layout, while the others still have their data.
  */
 final class Outage {
     private static final double DOWN_SHARE_MAX = 0.4;
 
     private Outage() {}
 
-    /** One broker is never an outage, even if it is alone in its rack. Absences that an operator announced do not count. */
+    /**
+     * Returns true during such an outage. One broker is never an outage, even if it is alone in its rack, and planned
+     * absences do not count.
+     */
     static boolean isOn(Layout layout) {
         List<PlannedBroker> expected = layout.brokers().stream()
                 .filter(broker -> broker.isTaker() || broker.heldCount() > 0)

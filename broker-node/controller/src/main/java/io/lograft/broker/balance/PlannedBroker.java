@@ -10,7 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** A broker in a {@link Layout}, with what it will carry once all moves have ended. */
+/** A broker in the balancer's {@link Layout}, with the load that it will have once all moves have ended. */
 final class PlannedBroker {
     private static final int ARRIVALS_MAX = 20;
     private static final long ARRIVING_BYTES_MAX = 5_000_000_000L;
@@ -120,7 +120,7 @@ final class PlannedBroker {
         return replicas;
     }
 
-    /** Of the partitions whose preferred replica it has. */
+    /** Returns the load of the partitions for which it is the preferred leader. */
     BrokerLoad leaderships() {
         return leaderships;
     }

@@ -4,8 +4,8 @@ import io.lograft.metadata.command.DirectoryId;
 import java.util.Map;
 
 /**
- * A log directory in a {@link Layout}. Its bytes are the reported ones, corrected replica by replica for the moves that
- * the report does not show yet. So an old report cannot lead several rounds to fill the same disk.
+ * A log directory in the balancer's {@link Layout}. Its usage is the reported one, corrected for the moves that the
+ * report does not show yet. So an old report cannot lead several rounds to fill the same disk.
  */
 final class PlannedDisk {
     private final DirectoryId id;
@@ -60,12 +60,12 @@ final class PlannedDisk {
         return isKnown() ? (double) bytes / totalBytes : 0;
     }
 
-    /** So many bytes are yet to be copied to it. */
+    /** Adds bytes that are yet to be copied here to the peak usage. */
     void expect(long bytes) {
         peakBytes += bytes;
     }
 
-    /** So many more bytes stay on it in the end. */
+    /** Adds bytes to the usage after all moves. */
     void keep(long bytes) {
         settledBytes += bytes;
     }

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A partition in a {@link Layout}. Each change of its target is booked at the brokers and disks concerned. */
+/**
+ * A partition in the balancer's {@link Layout}. Each change of its target replicas updates the load of the affected
+ * brokers and disks.
+ */
 final class PlannedPartition {
     private final PartitionId id;
     private final TopicImage topic;
@@ -41,11 +44,11 @@ final class PlannedPartition {
         }
     }
 
-    /** Since when the partition has a replica. */
+    /** How a replica came to belong to the partition. */
     enum Origin {
-        /** Since before the move under way. */
+        /** The replica existed before the running move. */
         FORMER,
-        /** The move under way has added it. */
+        /** The running move has added the replica. */
         ADDED,
         /** This plan adds it. */
         PLANNED
@@ -143,7 +146,7 @@ final class PlannedPartition {
         return sizeBytes - replica.bytes();
     }
 
-    /** Of the move under way, or of the one that this plan begins. */
+    /** Returns the reason of the running move, or of the one that this plan starts. */
     MoveReason reason() {
         return reason;
     }
@@ -164,14 +167,14 @@ final class PlannedPartition {
         return isCancelled;
     }
 
-    /** True if it has a leader and all its replicas in sync, and no move is under way. */
+    /** Returns true if it has a leader, all replicas are in sync, and no move is running. */
     boolean isWhole() {
         return image.hasLeader()
                 && !isMoving()
                 && image.isr().size() == image.replicas().size();
     }
 
-    /** Gives the place of one broker in the target to another. The disk counts only if that one has no replica. */
+    /** Replaces one broker of the target with another. The disk is used only if that broker has no replica yet. */
     void replace(PlannedBroker from, PlannedBroker to, PlannedDisk disk, MoveReason why) {
         book(-1);
         replica(from).filter(replica -> replica.origin() == Origin.PLANNED).ifPresent(dropped -> {
@@ -193,7 +196,7 @@ final class PlannedPartition {
         changed(why);
     }
 
-    /** Returns to the replicas from before the move under way. */
+    /** Cancels the running move, and restores the previous replicas as the target. */
     void cancel() {
         book(-1);
         target.clear();
@@ -215,7 +218,7 @@ final class PlannedPartition {
         isChanged = true;
     }
 
-    /** What the metadata must be told; empty if the plan leaves it as it is, or has led back to that. */
+    /** Returns the move to submit, or empty if the plan leaves the partition unchanged. */
     Optional<PlannedMove> move() {
         if (!isChanged
                 || (!isMoving()

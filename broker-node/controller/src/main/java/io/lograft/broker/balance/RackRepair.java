@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** Moves replicas out of racks that have more of their partition than they need to, followers before the leader. */
+/** Plans moves that spread a partition's replicas over more racks. Followers move before the leader. */
 final class RackRepair {
     private RackRepair() {}
 
-    /** With {@link MoveReason#REBALANCE} it also moves pinned partitions. */
+    /** Adds the moves to the layout. With {@link MoveReason#REBALANCE}, it also moves pinned partitions. */
     static void plan(Layout layout, MoveReason reason) {
         Map<String, PlannedBroker> oneOfEachRack = new TreeMap<>();
         layout.takers().forEach(broker -> oneOfEachRack.putIfAbsent(broker.rack(), broker));

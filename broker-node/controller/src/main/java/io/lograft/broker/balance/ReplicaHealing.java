@@ -125,7 +125,7 @@ final class ReplicaHealing {
                 : Optional.empty();
     }
 
-    /** What keeps the controller from replacing the replica now. An operator's order passes all brakes. */
+    /** Returns what prevents replacing the replica now, if anything. A decommission is never delayed. */
     private Optional<MoveHoldup> brake(PlannedPartition partition, Replica replica, MoveReason need) {
         PlannedBroker broker = replica.broker();
         boolean isOperatorsMove = partition.isMoving() && !isOwnMove(partition);
@@ -171,7 +171,7 @@ final class ReplicaHealing {
             return Optional.of(
                     Destinations.free(layout, partition).isEmpty() ? Obstacle.NO_BROKER : Obstacle.NO_LEADER);
         }
-        // A move that is under way keeps its owner, and its reason unless the new one is more urgent.
+        // A running move keeps its owner, and its reason unless the new one is more urgent.
         boolean keepsReason = (partition.isMoving() || partition.isChanged())
                 && !partition.reason().isOptional();
         MoveReason reason = keepsReason ? partition.reason() : need;

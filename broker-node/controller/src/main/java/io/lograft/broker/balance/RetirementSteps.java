@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Takes a broker out of the cluster once an operator has ordered it. The order is stored, and the next step follows from
- * the metadata and the voters alone. So any step may be lost or repeated, and any controller continues.
+ * Decides the next step in decommissioning or replacing a broker. The operator's request is stored, and each step
+ * follows from the metadata and the voters alone. So any step may be lost or repeated, and any controller can continue.
  *
  * <pre>
  * its successor gets a vote ──▶ it loses its own ──┐

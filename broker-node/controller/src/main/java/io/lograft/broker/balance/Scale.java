@@ -5,8 +5,9 @@ import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Weighs what brokers carry. Each measure counts as a share of the cluster's whole. A broker's fair share of bytes and
- * replicas follows its disk space, and its fair share of traffic and leaderships is the same as everybody's.
+ * Scores broker loads for the balancer. Bytes, traffic and counts are each weighed as a share of the cluster's total. A
+ * broker's fair share of bytes and replicas is proportional to its disk space, while traffic and leaderships are shared
+ * equally.
  */
 final class Scale {
     /** A fraction of a broker's fair share. Rates wander, and a second plan must not move for that. */
@@ -54,11 +55,11 @@ final class Scale {
     }
 
     /**
-     * How much a broker's load presses on one more or one less of this kind. A move lowers the sum of the brokers'
-     * squared shares by twice the difference between the pressures of giver and taker. That sum cannot fall for ever,
-     * so every search for such moves ends.
+     * Returns a broker's marginal cost of gaining or losing this load. A move lowers the sum of the brokers' squared
+     * shares by twice the difference between the source's and the destination's cost. That sum cannot fall forever, so
+     * every search for such moves ends.
      *
-     * @param sign -1 for the broker that gives, 1 for the one that takes
+     * @param sign -1 for the source, 1 for the destination
      */
     double pressure(PlannedBroker broker, BrokerLoad one, int sign) {
         BrokerLoad own = load.apply(broker);

@@ -7,16 +7,19 @@ import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 
 /**
- * All that a plan is made from.
+ * The input of the balance planner: the metadata, the settings, the balancer's observations and the time.
  *
- * @param nowMs milliseconds since 1970, as the times in the metadata are
+ * @param nowMs milliseconds since 1970, like the times in the metadata
  */
 record Situation(ClusterImage image, BalanceSettings settings, BalanceMemory memory, long nowMs) {
     Situation withMode(BalanceSettings.Mode mode) {
         return new Situation(image, settings.withMode(mode), memory, nowMs);
     }
 
-    /** After an outage of the whole cluster, the stored times are old and the brokers are still starting. */
+    /**
+     * Returns until when a new controller treats no broker as dead. After a full cluster outage, the stored times are
+     * old and the brokers are still starting.
+     */
     long listeningUntilMs() {
         return memory.beganMs() + settings.listenMs();
     }
@@ -25,7 +28,10 @@ record Situation(ClusterImage image, BalanceSettings settings, BalanceMemory mem
         return nowMs < listeningUntilMs();
     }
 
-    /** The brokers of an outage return one after the other, and the first must not make the others count as dead. */
+    /**
+     * Returns until when healing waits after an outage. Brokers return one by one, and the first must not make the
+     * others count as dead.
+     */
     long recoveringUntilMs() {
         return memory.outageMs() + settings.settleMs();
     }

@@ -14,17 +14,17 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Lends a dead voter's vote to a live broker, and gives it back once its owner has been up for a while. So the quorum
- * survives the next failure, and returns to the brokers and racks that the operator chose.
+ * Replaces a dead voter of the metadata quorum with a live stand-in, and gives the vote back once its owner has been up
+ * for a while. So the quorum survives the next failure, and returns to the brokers and racks that the operator chose.
  *
- * <p>The stand-in is stored before the vote moves, and a move is a single change of the quorum. So any controller
- * continues. For one thread.
+ * <p>The stand-in is stored before the vote moves, and a move is a single change of the quorum. So any controller can
+ * continue. Not thread-safe.
  */
 final class VoteHealing {
     /** When each broker was last offered a vote. One that cannot take it must not hold up the others. */
     private final Map<BrokerId, Long> offeredMs = new HashMap<>();
 
-    /** Until then the last change may be under way, or has failed too recently. */
+    /** No change starts before this time, because the last may still be in flight or has failed recently. */
     private long pausedUntilMs = Long.MIN_VALUE;
 
     /** The vote of {@code owner} is to go from one broker to another. */
@@ -66,7 +66,10 @@ final class VoteHealing {
                 .toList();
     }
 
-    /** An owner's successor inherits its claim. That cannot wait, because the cluster forgets a replaced broker. */
+    /**
+     * Transfers a replaced voter's claim on its lent vote to its successor. This cannot wait, because the cluster
+     * forgets a replaced broker.
+     */
     private static List<BalanceEffect> inheritances(ClusterImage image) {
         return image.brokers().values().stream()
                 .flatMap(broker -> broker
@@ -79,7 +82,10 @@ final class VoteHealing {
                 .toList();
     }
 
-    /** A voter that an operator replaces, and its successor, are left to {@link RetirementSteps}. */
+    /**
+     * Lists the possible vote moves. A voter that an operator replaces, and its successor, are left to
+     * {@link RetirementSteps}.
+     */
     private static Stream<Offer> offers(Situation situation, List<BrokerId> voters) {
         ClusterImage image = situation.image();
         List<BrokerImage> voting =

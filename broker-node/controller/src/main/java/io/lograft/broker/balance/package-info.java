@@ -1,10 +1,9 @@
 /**
  * Decides which replicas move, so that a cluster heals and balances itself.
  *
- * <p>{@link io.lograft.broker.balance.Balancer} is the controller's core. In each round it gives {@link
- * io.lograft.broker.balance.BalancePlanner} the metadata, the brokers' reports and the time. The planner draws a {@code
- * Layout} of the cluster as it will be once the moves under way have ended, and its steps change that layout in this
- * order:
+ * <p>{@link io.lograft.broker.balance.Balancer} is the core that runs on the controller. In each round it gives
+ * {@link io.lograft.broker.balance.BalancePlanner} the metadata, the brokers' reports and the time. The planner builds
+ * a {@code Layout} of the cluster as it will be after the running moves. These steps then change it, in order:
  *
  * <ol>
  *   <li>{@code ReplicaHealing} replaces the replicas of dead and retiring brokers, and redirects stuck moves.
@@ -13,8 +12,8 @@
  *   <li>{@code LoadRebalance} fills new brokers and evens out load.
  * </ol>
  *
- * <p>No plan is stored. Each round starts from the state, so a new controller needs nothing from the last one. A
- * partition that should move and does not gets a {@link io.lograft.broker.balance.MoveHoldup} that says why.
+ * <p>No plan is stored. Each round starts from the current state, so a new controller needs nothing from the last one.
+ * A partition that should move but cannot gets a {@link io.lograft.broker.balance.MoveHoldup}.
  *
  * <p>Everything here is pure. The shell is in {@code balance.runtime}.
  */

@@ -4,7 +4,10 @@ import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.proto.v1.ProbeResponse;
 import java.util.concurrent.CompletableFuture;
 
-/** The facts that the controller's service reports about its own broker. Safe for use by several threads. */
+/**
+ * The local broker's identity, metadata progress and known voters, which the controller's gRPC service reports to other
+ * brokers. Thread-safe.
+ */
 public interface BrokerFacts {
 
     /** The identity of this process. */
@@ -13,6 +16,6 @@ public interface BrokerFacts {
     /** Completes once this broker's metadata have that index. A caller that gives up cancels it. */
     CompletableFuture<Void> whenCaughtUp(long index);
 
-    /** The voters as this broker's session has heard of them last. */
+    /** Returns the voters that this broker's session last received. */
     VoterSet knownVoters();
 }

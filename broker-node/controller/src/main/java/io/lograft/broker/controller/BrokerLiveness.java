@@ -14,24 +14,24 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The controller's memory of who lives. This state is not in the log; a new controller gives every broker time to
- * connect. Times are monotonic milliseconds and only ever arguments.
+ * Tracks the brokers' sessions on the controller, and decides when to fence a broker. This state is not in the metadata
+ * log, so a new controller gives every broker time to connect. Times are monotonic milliseconds, passed as arguments.
  *
  * <pre>
  * unfenced broker           is fenced when                        until then
  * with a stream             silent for the session timeout        each message restarts the time
- * whose stream broke        the grace is over, or no process is   it is probed; coming back, or an answer with its
+ * whose stream broke        the grace is over, or no process is   it is probed; reconnecting, or a response with its
  *                             at its port                         broker epoch, gives it the session timeout again
  * that drains, and whose    at once
  *   stream broke
  * at a new controller       session timeout after the election    as above; the former controller has only the grace,
- *                                                                 and is probed, unless its voter answers
+ *                                                                 and is probed, unless its voter responds
  * </pre>
  *
- * <p>A broker without a stream gets the session timeout once more if the controller {@link #wasDeaf}.
+ * <p>A broker without a stream gets the session timeout once more after {@link #wasDeaf}.
  *
- * <p>Owned by: the controller's loop. Calls need no order beyond that of time, but {@link #elected} comes first; call
- * {@link #tick} when {@link #nextDeadlineMs} is reached.
+ * <p>Owned by: the controller's loop. Call {@link #elected} first, and {@link #tick} when {@link #nextDeadlineMs} is
+ * reached. Other calls need only be in time order.
  */
 public final class BrokerLiveness {
     /** Nothing is due. */
@@ -43,7 +43,7 @@ public final class BrokerLiveness {
         NONE,
         /** Its stream is open. */
         LIVE,
-        /** It is not fenced, but has no stream here (yet, or any more): ask at its port. */
+        /** The holder is unfenced but has no stream here, so its port must be probed. */
         UNKNOWN
     }
 
@@ -55,7 +55,10 @@ public final class BrokerLiveness {
         private long deadlineMs;
         /** It was the controller before this one, and nothing has been heard of it since. */
         private boolean isSuspect;
-        /** Since its last stream, it is neither known to be gone nor has had more time for a deaf controller. */
+        /**
+         * Whether a controller stall may extend its deadline. That is allowed once per stream, unless it is known to be
+         * gone.
+         */
         private boolean mayBeUnheard = true;
 
         private final Deque<Long> fencedAtMs = new ArrayDeque<>();
@@ -105,8 +108,8 @@ public final class BrokerLiveness {
     }
 
     /**
-     * A suspect whose voter answers this controller has handed over or was only slow, and gets the session timeout. On a
-     * busy machine the probe's answer may take longer than the grace.
+     * Gives the former controller the full session timeout if its voter responds, since it has resigned or was only
+     * slow. On a busy machine, the probe may take longer than the grace period.
      */
     public void voterAnswered(BrokerId broker, long nowMs) {
         Tracked tracked = brokers.get(broker);
@@ -155,7 +158,7 @@ public final class BrokerLiveness {
         }
     }
 
-    /** Something came from the broker. */
+    /** Restarts a broker's session timeout after any message. */
     public void messageReceived(BrokerRef broker, long nowMs) {
         Tracked tracked = present(broker);
         if (tracked != null && tracked.hasStream) {
@@ -163,7 +166,7 @@ public final class BrokerLiveness {
         }
     }
 
-    /** The broker's stream broke. Where it has opened another since, the caller says nothing. */
+    /** Handles a broken session stream. Must not be called if the broker has opened another since. */
     public void broke(BrokerRef broker, long nowMs, List<LivenessEffect> effects) {
         Tracked tracked = present(broker);
         if (tracked == null || !tracked.hasStream) {
@@ -183,9 +186,9 @@ public final class BrokerLiveness {
     }
 
     /**
-     * A probe was answered.
+     * Handles the response to a probe.
      *
-     * @param brokerEpoch the epoch of the process that answered; if it is not the one probed, that one is gone
+     * @param brokerEpoch the responding process's epoch; if it differs from the probed one, that process is gone
      */
     public void answered(BrokerRef broker, long brokerEpoch, long nowMs) {
         Tracked tracked = present(broker);
@@ -196,8 +199,8 @@ public final class BrokerLiveness {
     }
 
     /**
-     * A probe got no answer in time. It is repeated until the broker is back or fenced: what held it up may also make
-     * the controller {@link #wasDeaf deaf}, and a dead broker would then keep its partitions for a session timeout.
+     * Repeats a probe that timed out, until the broker is back or fenced. The same delay may also cause
+     * {@link #wasDeaf}, and a dead broker would then keep its partitions for a whole session timeout.
      */
     public void unanswered(BrokerRef broker, List<LivenessEffect> effects) {
         Tracked tracked = present(broker);
@@ -216,8 +219,8 @@ public final class BrokerLiveness {
     }
 
     /**
-     * The controller could not read its sockets during this time. Brokers end their streams to a silent controller, and
-     * need several round trips for a new one, which a controller that has only just woken up has not served yet.
+     * Extends the deadlines of disconnected brokers after the controller could not read its sockets. Brokers drop their
+     * streams to a silent controller, and need several round trips to reconnect.
      */
     public void wasDeaf(long sinceMs, long nowMs) {
         if (nowMs - sinceMs <= settings.streamGraceMs()) {

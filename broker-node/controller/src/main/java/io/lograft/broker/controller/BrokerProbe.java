@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Asks at a broker's port which process is behind it. Safe for use by several threads. */
+/** Probes a broker's port for the controller, to find out which process, if any, is running there. Thread-safe. */
 final class BrokerProbe {
     private static final long RETRY_MS = 10;
 
@@ -24,16 +24,16 @@ final class BrokerProbe {
 
     /** The outcome of a probe. */
     sealed interface Finding {
-        /** A broker answered. */
+        /** A broker responded. */
         record Answered(ProbeResponse response) implements Finding {}
 
         /** The host is up and says that nothing listens there: the process is gone. */
         record NobodyListens() implements Finding {}
 
-        /** Nothing came in time, or nothing that means anything. */
+        /** No usable response arrived in time. */
         record Silence() implements Finding {}
 
-        /** The answer, where there is one. */
+        /** Returns the response, if there is one. */
         default Optional<ProbeResponse> answer() {
             return this instanceof Answered answered ? Optional.of(answered.response()) : Optional.empty();
         }
@@ -46,7 +46,7 @@ final class BrokerProbe {
         this.timeoutMs = timeoutMs;
     }
 
-    /** Calls back once, on the loop. */
+    /** Probes a broker, and calls back once on the loop. */
     void ask(BrokerId broker, Consumer<Finding> callback) {
         loop.execute(() -> new Attempts(broker, callback).next());
     }
@@ -65,9 +65,7 @@ final class BrokerProbe {
         return false;
     }
 
-    /**
-     * The attempts at one question: a connection that breaks, as those of a dying process do, is followed by another.
-     */
+    /** The attempts of one probe. It reconnects if the connection breaks, as happens while a process is dying. */
     private final class Attempts {
         private final BrokerId broker;
         private final Consumer<Finding> callback;
@@ -103,7 +101,7 @@ final class BrokerProbe {
 
                         @Override
                         public void onCompleted() {
-                            // The answer came before.
+                            // onNext has already handled the response.
                         }
                     });
         }

@@ -8,12 +8,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Compares the clocks that brokers report with their heartbeats; the controller's is one among them. Pure.
+ * Finds brokers with skewed clocks, by comparing the wall-clock times in all heartbeats, including the controller's.
+ * Pure.
  *
  * <p>Owned by: controller loop.
  */
 final class ClockSurvey {
-    /** More than this between two clocks is no matter of delays. */
+    /** A greater difference between two clocks cannot be explained by delays. */
     static final long DIFFERENCE_MS_MAX = 60_000;
 
     /** A broker that was not heard of for so long does not count. */
@@ -24,7 +25,7 @@ final class ClockSurvey {
 
     private final SortedMap<BrokerId, Reading> readings = new TreeMap<>();
 
-    /** A broker told its time of day; 0 from one that does not. */
+    /** Records a broker's wall-clock time, which is 0 if it reports none. */
     void record(BrokerId broker, long wallMs, long nowMs) {
         if (wallMs > 0) {
             readings.put(broker, new Reading(wallMs - nowMs, nowMs));

@@ -26,9 +26,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Looks for a running cluster at the addresses of {@code metadata.bootstrap.servers}. Only a refused connection or an
- * unknown host name proves that no broker is there: a silent address may be a slow one. And only
- * another new broker shows that the cluster is new, because all of its brokers may be down. Blocks its thread.
+ * Searches the addresses of {@code metadata.bootstrap.servers} for a running cluster, when a broker starts without
+ * metadata. Only a refused connection or an unknown host proves that no broker is there, since a silent address may
+ * just be slow. Only another new broker proves that the cluster is new, since all brokers of an existing one may be
+ * down. Blocks its thread.
  */
 final class ClusterSearch {
     private static final int ANSWER_MS = 3_000;
@@ -48,7 +49,7 @@ final class ClusterSearch {
         record None() implements Finding {}
     }
 
-    /** Asks one address. */
+    /** Probes one address. */
     interface Questions {
         /** What a broker at the gRPC port knows; {@code Unsure} if it is silent, or has a cluster but knows no voters. */
         Finding askBroker(VoterAddress place);
@@ -129,7 +130,10 @@ final class ClusterSearch {
             }
         }
 
-        /** A restarted broker without a vote knows no voters yet. And an address may be this broker's by another name. */
+        /**
+         * Classifies a broker that knows no voters. It may be new, a restarted non-voter, or this broker under another
+         * name.
+         */
         private Finding withoutVoters(VoterAddress place, ManagedChannel channel) {
             ProbeResponse other = ControllerServiceGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(ANSWER_MS, TimeUnit.MILLISECONDS)

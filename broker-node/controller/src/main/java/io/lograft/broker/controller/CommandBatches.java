@@ -13,15 +13,15 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * Puts the requests of one kind that come from all brokers while one command is under way into the next command. Of
- * what a broker requests for one partition only the newest counts: while thousands wait, brokers request the same
- * again. Owned by: controller loop.
+ * Batches the brokers' per-partition requests of one kind, such as ISR proposals, into metadata commands on the
+ * controller. Requests that arrive while a command is in flight go into the next. Only a broker's newest request for a
+ * partition is kept, because brokers repeat them under load. Owned by: controller loop.
  */
 final class CommandBatches<T> {
     private static final int WAITING_MAX = 50_000;
     private static final int COMMAND_MAX = 2_000;
 
-    /** Hears of a request that was refused. */
+    /** A callback for refused requests. */
     interface Refusals<T> {
         void refused(SessionPeer peer, T request, CommandReply reply);
     }
@@ -77,7 +77,7 @@ final class CommandBatches<T> {
         submit();
     }
 
-    /** Forgets what waits: this broker is not the controller any more. */
+    /** Drops the queued requests when this broker stops being the controller. */
     void clear() {
         waiting.clear();
     }
@@ -93,7 +93,7 @@ final class CommandBatches<T> {
             sent.add(next.next());
             next.remove();
         }
-        // Wishes about many replicas each may be too long for one command; what does not fit goes first into the next.
+        // Requests with many replicas may be too large for one command. Those that do not fit go first into the next.
         List<T> fitting = CommandParts.of(sent.stream().map(Waiting::request).toList(), command)
                 .get(0);
         putBack(sent.subList(fitting.size(), sent.size()));

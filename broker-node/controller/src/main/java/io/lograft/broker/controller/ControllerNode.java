@@ -40,15 +40,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A broker's part in the metadata quorum: the services that every broker has, and on a voter the quorum itself.
+ * Runs a broker's part in the metadata quorum: the controller's gRPC services on every broker, and the Raft server on a
+ * voter.
  *
- * <p>A broker votes where its metadata directory says so, or where the configuration names it and the quorum is yet to
- * be formed. One that is named, but whose directory is new or damaged while the others have a quorum, has forgotten its
- * votes: it goes on as a broker without a vote until an operator replaces it ({@link #note} says so). A broker without
- * a vote becomes a voter when a controller asks it to get ready and then adds it; no restart is needed. One that hears
- * from the controller that it was removed stops its Raft server and goes on.
+ * <p>A broker votes if its metadata directory says so, or if the configuration names it and the quorum is not yet
+ * formed. A named broker whose directory is new or damaged, while a quorum exists, has lost its Raft state. It
+ * continues as a non-voter until an operator replaces it (see {@link #note}). A controller can prepare and add a
+ * non-voter without a restart. A voter that learns of its removal stops its Raft server and continues as a broker.
  *
- * <p>Safe for use by several threads. One thread opens and closes the directory.
+ * <p>Thread-safe. One thread opens and closes the directory.
  */
 public final class ControllerNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerNode.class);
@@ -71,13 +71,13 @@ public final class ControllerNode implements AutoCloseable {
     private volatile MetadataQuorum quorum;
     private volatile String note = "";
     private volatile VoterSet heard = VoterSet.UNKNOWN;
-    /** The voters by a search. The session asks this broker for voters, too, and so learns them. */
+    /** The voters found by the bootstrap search. The broker's session learns them by querying the local service. */
     private volatile VoterSet found = VoterSet.UNKNOWN;
 
     private volatile boolean isStalled;
     /** Null where this broker does not vote, or did not when it started. */
     private volatile VoterStart voterStart;
-    /** The voters that are missing for the quorum to form; empty where it is not waited for. */
+    /** Why the quorum cannot form yet; empty if this broker is not waiting for that. */
     private volatile String missing = "";
 
     /** The kind of {@link #missing}, valid while that is not empty. */
@@ -91,11 +91,11 @@ public final class ControllerNode implements AutoCloseable {
     public record Bootstrap(List<VoterAddress> places, boolean foundsAlone) {}
 
     /**
-     * Starts nothing yet.
+     * Creates the node, which does not vote before {@link #start}.
      *
-     * @param channels to other brokers
-     * @param facts about this process
-     * @param fatal told when the quorum fails; expected to end the process
+     * @param channels the channels to other brokers
+     * @param facts information about this process
+     * @param fatal called when the quorum fails; expected to end the process
      */
     public ControllerNode(
             QuorumConfig config,
@@ -194,7 +194,7 @@ public final class ControllerNode implements AutoCloseable {
         }
     }
 
-    /** To be served on the gRPC port before {@link #start}. */
+    /** Returns the gRPC services, which must be served before {@link #start}. */
     public List<BindableService> services() {
         return List.of(service, quorumService);
     }
@@ -204,7 +204,7 @@ public final class ControllerNode implements AutoCloseable {
         return Optional.ofNullable(quorum);
     }
 
-    /** Voters whose log stands still, as far as is known here. */
+    /** Returns the voters whose Raft log is known to be stalled. */
     public Set<BrokerId> stalledVoters() {
         return announcer.stalled();
     }
@@ -234,7 +234,7 @@ public final class ControllerNode implements AutoCloseable {
         return heard.addresses().stream().anyMatch(voter -> voter.broker().equals(self)) ? note() : "";
     }
 
-    /** The obstacle to forming the quorum; empty where there is none, or the quorum is formed. */
+    /** Returns why the quorum cannot form yet, or an empty string if nothing blocks it or it has formed. */
     public String missing() {
         return missing;
     }
@@ -275,7 +275,7 @@ public final class ControllerNode implements AutoCloseable {
         start(new Bootstrap(List.of(), true));
     }
 
-    /** The same for a broker that first looks for a running cluster at these places, unless it has metadata. */
+    /** Starts the node. A broker without metadata first searches the bootstrap addresses for a running cluster. */
     public void start(Bootstrap bootstrap) throws IOException {
         startVoter(bootstrap);
         if (!config.isNamed() && voterStart == null && !bootstrap.places().isEmpty()) {
@@ -409,7 +409,7 @@ public final class ControllerNode implements AutoCloseable {
         leaveIfRemoved(heard);
     }
 
-    /** Passes on to the loop what Ratis tells. */
+    /** Forwards Ratis's leadership and membership events to the loop. */
     private final class Leadership implements LeadershipListener {
         @Override
         public void becameController(long term) {
@@ -433,7 +433,7 @@ public final class ControllerNode implements AutoCloseable {
         }
     }
 
-    /** The server stopped a while ago: as the session has not told of a removal, it did not stop for that. */
+    /** Fails the process if the Raft server has stopped and no removal of this voter has been announced since. */
     private void checkRemoval() {
         MetadataQuorum running = quorum;
         if (running != null && !isClosed) {
@@ -441,7 +441,7 @@ public final class ControllerNode implements AutoCloseable {
         }
     }
 
-    /** The controller tells who the voters are, and which of them stand still. From any thread. */
+    /** Handles the controller's announcement of the voters, and of those that are stalled. Any thread. */
     public void votersAnnounced(VoterSet voters, Set<BrokerId> stalled) {
         heard = voters;
         isStalled = stalled.contains(self);
@@ -545,7 +545,7 @@ public final class ControllerNode implements AutoCloseable {
         return running.self();
     }
 
-    /** Before an orderly stop: another voter becomes the controller, if there is one. */
+    /** Transfers the controller role to another voter, if there is one, before a clean shutdown. */
     public CompletableFuture<Void> handOver(long timeoutMs) {
         MetadataQuorum running = quorum;
         if (running == null || !running.isController()) {

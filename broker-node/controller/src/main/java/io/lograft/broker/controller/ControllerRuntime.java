@@ -29,9 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A voter's work as the controller: keeps the sessions, has {@link BrokerLiveness} decide which brokers live, has the
- * quorum carry out the consequences, and pushes every change to all sessions. As long as it is not the controller it
- * turns sessions away. Owned by: controller loop, but for the listeners' methods, which only send there.
+ * Runs the controller role on a voter. It holds the brokers' sessions, fences brokers as {@link BrokerLiveness}
+ * decides, and pushes every metadata change to all sessions. Sessions are refused while this voter is not the
+ * controller. Owned by: controller loop, except for the listener methods, which only post to it.
  */
 final class ControllerRuntime implements CommittedListener {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerRuntime.class);
@@ -87,7 +87,7 @@ final class ControllerRuntime implements CommittedListener {
                 this::submit,
                 (peer, request, reply) -> LOG.info("refused: {}", reply.message()));
         this.waiters = new ControllerWaiters(loop);
-        // Twice what a broker has to come to a new controller, as on a busy machine all of them may be late.
+        // Twice the time that a broker has to reach a new controller, since all may be late on a busy machine.
         this.reach = new ReachWatch(settings.liveness().sessionTimeoutMs() * 2);
         this.health = new HealthRuntime(self, loop, this, settings.liveness().sessionTimeoutMs());
         loop.scheduleEvery(TICK_MS, this::tick);
@@ -261,7 +261,7 @@ final class ControllerRuntime implements CommittedListener {
         }
     }
 
-    /** Hands over where other voters are there, but no broker finds this controller. */
+    /** Transfers the controller role if other voters respond, but no broker reaches this controller. */
     private void handOverIfUnreachable() {
         Quorum voting = quorum;
         boolean isLeading = isController && voting != null;
@@ -286,7 +286,7 @@ final class ControllerRuntime implements CommittedListener {
         }
     }
 
-    /** Hands over to another voter, if there is one. */
+    /** Transfers the controller role to another voter, if there is one. */
     void resign(String reason) {
         Quorum voting = quorum;
         if (voting != null) {
@@ -340,7 +340,7 @@ final class ControllerRuntime implements CommittedListener {
         return versions.raise(version);
     }
 
-    /** Empty while the quorum does not run. */
+    /** Returns the voters, or an empty list while the quorum is not running. */
     List<BrokerId> voters() {
         Quorum voting = quorum;
         return voting == null
@@ -355,7 +355,7 @@ final class ControllerRuntime implements CommittedListener {
         return known;
     }
 
-    /** Has the answer given once this broker is the controller, or after the wait. */
+    /** Runs the callback once this broker is the controller, or when the wait times out. */
     void whenController(long waitMs, Runnable answer) {
         if (isController) {
             answer.run();
@@ -420,7 +420,7 @@ final class ControllerRuntime implements CommittedListener {
         liveness.messageReceived(peer.ref(), loop.clock().nowMs());
     }
 
-    /** {@code brokerWallMs} is the time of day that the broker told, 0 for none. */
+    /** Responds to a heartbeat. {@code brokerWallMs} is the broker's wall-clock time, or 0 if it sent none. */
     void heartbeat(SessionPeer peer, long brokerWallMs) {
         long nowMs = loop.clock().nowMs();
         clocks.record(peer.ref().id(), brokerWallMs, nowMs);
@@ -436,7 +436,7 @@ final class ControllerRuntime implements CommittedListener {
         proposals.add(peer, command.proposals());
     }
 
-    /** A broker asks in its own name only; what it asks for another is dropped. */
+    /** Queues a broker's requests to transfer partition leaderships. Requests in another broker's name are dropped. */
     void handOver(SessionPeer peer, MetadataCommand.HandOverLeadership command) {
         List<HandOverRequest> own = command.requests().stream()
                 .filter(request -> request.leader().equals(peer.ref()))

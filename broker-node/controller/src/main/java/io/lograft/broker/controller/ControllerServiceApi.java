@@ -34,7 +34,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The service of the controller, which every broker has: those that are not the controller say so. */
+/**
+ * The controller's gRPC service for other brokers: sessions, commands, barriers and discovery. Every broker serves it,
+ * and refuses calls that need the controller with {@code NOT_CONTROLLER} unless it has that role.
+ */
 final class ControllerServiceApi extends ControllerServiceGrpc.ControllerServiceImplBase {
 
     /** The service's view of its broker, and of that broker's part in the quorum. */
@@ -137,7 +140,7 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
         @Override
         public void onCompleted() {
             loop.execute(() -> {
-                // In this order: of a peer that is gone the stream counts as ended.
+                // The order matters: the second call marks the stream as closed, after which no status is sent.
                 peer.close(ErrorCode.UNAVAILABLE, "the broker ended the session");
                 runtime.broke(peer);
             });
@@ -186,7 +189,10 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
         });
     }
 
-    /** Some commands need what the controller alone knows: the builds of all brokers, or whether voters take a time. */
+    /**
+     * Executes a command. Some need what only the controller knows: the versions of all brokers, or whether voters
+     * accept a timestamp.
+     */
     private CompletableFuture<CommandReply> carryOut(MetadataCommand command, Quorum quorum) {
         long timeMs =
                 quorum.image().supports(Feature.TOPIC_GROWTH) ? loop.clock().wallMs() : 0;
@@ -210,7 +216,10 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
         };
     }
 
-    /** Commands about brokers come from their sessions and from the controller itself. */
+    /**
+     * Returns true if any broker may submit this command. The others come only from a broker's session or from the
+     * controller itself.
+     */
     private static boolean isOpenToAll(MetadataCommand command) {
         return switch (command) {
             case MetadataCommand.NoOp noOp -> true;
@@ -251,7 +260,7 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
             case MetadataCommand.AnnounceKafkaAddresses announce -> true;
             case MetadataCommand.ElectLeaders elect -> true;
             case MetadataCommand.ReassignPartitions reassign -> true;
-            // An operator's, not that of a broker that stops.
+            // Only an operator's drain is allowed here. A stopping broker uses its session.
             case MetadataCommand.DrainBroker drain -> drain.onlyIfSafe();
         };
     }
@@ -275,7 +284,10 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
         });
     }
 
-    /** The quorum, where this broker is the controller of the caller's cluster; else the caller has been answered. */
+    /**
+     * Returns the quorum if this broker is the controller of the caller's cluster. Otherwise refuses the call and
+     * returns empty.
+     */
     private Optional<? extends Quorum> serving(String clusterId, StreamObserver<?> response) {
         Optional<? extends Quorum> voting = node.quorum().filter(Quorum::isController);
         if (voting.isEmpty()) {

@@ -9,7 +9,7 @@ package io.lograft.broker.controller;
  */
 public record ControllerSettings(LivenessSettings liveness, long probeTimeoutMs, LeaderReturnSettings leaderReturn) {
 
-    /** With the settings that a configuration has. */
+    /** Creates settings with the default probe timeout. */
     public static ControllerSettings of(LivenessSettings liveness, LeaderReturnSettings leaderReturn) {
         return new ControllerSettings(liveness, 250, leaderReturn);
     }

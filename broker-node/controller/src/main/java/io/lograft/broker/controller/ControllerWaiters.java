@@ -5,8 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Those who asked this voter for the controller while it was none, and wait for a while in case it becomes it. Owned
- * by: controller loop.
+ * Holds {@code FindController} requests for a short time on a voter that is not the controller, so that it can respond
+ * at once if it is elected. Owned by: controller loop.
  */
 final class ControllerWaiters {
     private static final int WAITERS_MAX = 1_000;
@@ -22,7 +22,7 @@ final class ControllerWaiters {
         this.loop = loop;
     }
 
-    /** Has the answer given, once: at {@link #release}, or after the wait. */
+    /** Runs the callback once: at {@link #release}, or when the wait times out. */
     void add(long waitMs, Runnable answer) {
         if (waiters.size() >= WAITERS_MAX) {
             answer.run();
@@ -36,7 +36,7 @@ final class ControllerWaiters {
         waiters.put(number, new Waiter(answer, timeout));
     }
 
-    /** Answers all. */
+    /** Responds to all waiting requests. */
     void release() {
         Map<Long, Waiter> released = new LinkedHashMap<>(waiters);
         waiters.clear();

@@ -21,7 +21,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks the voters named in the configuration until {@link QuorumFormation} knows what to do. Blocks its thread. */
+/**
+ * Polls the configured voters until {@link QuorumFormation} can decide whether this broker forms a new metadata quorum
+ * with them. Blocks its thread.
+ */
 final class FormationRound {
     private static final Logger LOG = LoggerFactory.getLogger(FormationRound.class);
     private static final long PAUSE_MS = 50;
@@ -36,10 +39,10 @@ final class FormationRound {
     private final Map<BrokerId, ManagedChannel> channels = new HashMap<>();
 
     /**
-     * Sends nothing yet.
+     * Creates an idle poller.
      *
-     * @param isOver the broker is being closed
-     * @param waiting told who is missing, whenever that changes
+     * @param isOver returns true once the broker is closing
+     * @param waiting receives the reason for waiting, whenever it changes
      */
     FormationRound(
             QuorumConfig config,

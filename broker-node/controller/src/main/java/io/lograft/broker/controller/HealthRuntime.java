@@ -20,7 +20,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The shell of {@link HealthJudge}: gives it the brokers' vitals, and commits its verdicts. Owned by: controller loop. */
+/**
+ * Runs the controller's detection of sick brokers. It passes the measurements in their heartbeats to
+ * {@link HealthJudge}, and commits the resulting health verdicts. Owned by: controller loop.
+ */
 final class HealthRuntime {
     private static final Logger LOG = LoggerFactory.getLogger(HealthRuntime.class);
     private static final long RESIGN_PAUSE_MS = 10_000;
@@ -64,7 +67,7 @@ final class HealthRuntime {
         pending.clear();
     }
 
-    /** Throws IllegalArgumentException for malformed vitals. */
+    /** Records a broker's health measurements. Throws {@code IllegalArgumentException} if they are malformed. */
     void report(BrokerRef broker, BrokerVitals message) {
         List<Vitals.OfDisk> disks = message.getDisksList().stream()
                 .map(disk -> new Vitals.OfDisk(

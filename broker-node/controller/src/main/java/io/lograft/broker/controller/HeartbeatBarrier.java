@@ -5,9 +5,9 @@ import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 
 /**
- * Tells a silent broker from a controller that does not listen. Heartbeats arrive on network threads, which also write the
- * logs, so a slow disk can hold them up. Silence therefore counts only up to a moment after which all these threads have
- * read their sockets. Owned by: controller loop.
+ * Delays the controller's fencing check until all heartbeats that have arrived are read. They arrive on network
+ * threads, which also write the logs, so a slow disk can hold them up. A broker's silence therefore counts only up to a
+ * time after which all these threads have read their sockets. Owned by: controller loop.
  */
 final class HeartbeatBarrier {
     private final EventLoop loop;
@@ -20,7 +20,10 @@ final class HeartbeatBarrier {
         this.afterArrived = afterArrived;
     }
 
-    /** Gives the present time to the judge, once all is heard that has arrived by now. Does nothing while a judge waits. */
+    /**
+     * Calls back with the time of this call, once all messages that have arrived by then are handled. Does nothing
+     * while an earlier call is waiting.
+     */
     void afterAllArrived(LongConsumer judge) {
         if (isWaiting) {
             return;

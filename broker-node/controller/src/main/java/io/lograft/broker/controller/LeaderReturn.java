@@ -11,15 +11,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides which leaderships return to their preferred replicas, and when. A broker that has just started is slow: its
- * code is not compiled, and its page cache is empty. So it follows for a while, and then takes over in growing steps.
+ * Schedules preferred leader elections after a broker returns. A broker that has just started is slow, because its code
+ * is not compiled and its page cache is empty. So it follows for a while, and then takes its leaderships in growing
+ * steps.
  *
  * <pre>
  * it returns ──it could lead, or lacks nothing──▶ the delay runs ──the next check──▶ steps of 2, 4, 8, 16, 20, 20, …
  * </pre>
  *
- * <p>Every voter observes the brokers, so that a new controller knows which of them have just returned. Pure; for one
- * thread.
+ * <p>Every voter observes the brokers, so that a new controller knows which have just returned. Pure; not thread-safe.
  */
 final class LeaderReturn {
     /** The time between two steps, and between two calls of {@link #observe}. */
@@ -33,7 +33,7 @@ final class LeaderReturn {
     private final Map<BrokerId, Stay> stays = new HashMap<>();
     private long nextCheckMs;
 
-    /** A broker, for as long as it stays available under one registration. */
+    /** A broker's progress in taking back its leaderships, while it stays available under one registration. */
     private static final class Stay {
         private final long epoch;
         private long mayLeadMs = CATCHING_UP;
@@ -80,8 +80,8 @@ final class LeaderReturn {
     }
 
     /**
-     * The partitions whose preferred replicas are to lead now. The steps that a check has begun go on until none is left,
-     * so a long interval delays a return but does not stretch it.
+     * Returns the partitions whose preferred replicas should lead now. Once a check has started the steps, they
+     * continue until none is left, so a long interval delays them but does not slow them.
      */
     List<PartitionId> nextStep(ClusterImage image, long nowMs) {
         if (!settings.isEnabled() || nowMs < nextCheckMs) {

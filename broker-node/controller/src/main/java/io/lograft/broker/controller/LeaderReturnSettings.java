@@ -1,11 +1,11 @@
 package io.lograft.broker.controller;
 
 /**
- * When leaderships return to their preferred replicas.
+ * The settings for automatic preferred leader election.
  *
  * @param isEnabled {@code auto.leader.rebalance.enable}
- * @param checkIntervalMs how often the controller looks for partitions that another replica leads ({@code
- *     leader.imbalance.check.interval.seconds})
- * @param delayMs how long a broker that has returned follows before it leads ({@code leader.rebalance.delay.ms})
+ * @param checkIntervalMs how often the controller checks for non-preferred leaders
+ *     ({@code leader.imbalance.check.interval.seconds})
+ * @param delayMs how long a returned broker follows before it leads ({@code leader.rebalance.delay.ms})
  */
 public record LeaderReturnSettings(boolean isEnabled, long checkIntervalMs, long delayMs) {}

@@ -3,7 +3,7 @@ package io.lograft.broker.controller;
 import io.lograft.metadata.command.BrokerRef;
 import java.util.List;
 
-/** An action of the controller about brokers that may be gone. */
+/** An action that {@link BrokerLiveness} requests for brokers that may be down: probing or fencing. */
 public sealed interface LivenessEffect {
 
     /** Submit FenceBrokers for these, as one command. Comes again after a while, if the image does not show it done. */
@@ -14,8 +14,8 @@ public sealed interface LivenessEffect {
     }
 
     /**
-     * Ask at the broker's port for its broker epoch, and report the answer to {@link BrokerLiveness#answered}, or a
-     * closed port to {@link BrokerLiveness#absent}.
+     * Probe the broker's port for its broker epoch. Report a response to {@link BrokerLiveness#answered}, and a closed
+     * port to {@link BrokerLiveness#absent}.
      */
     record Probe(BrokerRef broker) implements LivenessEffect {}
 }

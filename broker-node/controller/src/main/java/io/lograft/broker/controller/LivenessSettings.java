@@ -1,16 +1,16 @@
 package io.lograft.broker.controller;
 
 /**
- * When a broker counts as gone, and for how long one that comes and goes has to wait.
+ * The controller's timeouts for fencing brokers, and its backoff for unfencing a flapping broker.
  *
- * @param sessionTimeoutMs a broker that is silent for so long is fenced ({@code broker.session.timeout.ms}); also the
- *     time that each broker has to find a new controller
- * @param streamGraceMs one whose stream broke is fenced after so long; also the time that the former controller has
- * @param fenceRetryMs a fencing that has not shown in the image after so long is asked for again
- * @param flapWindowMs fencings older than this are forgotten
- * @param flapsFree so many fencings within the window delay nothing
- * @param unfenceDelayMs delay after the next one; it doubles with each further one
- * @param unfenceDelayMaxMs the delay never exceeds this
+ * @param sessionTimeoutMs a broker that is silent for this long is fenced ({@code broker.session.timeout.ms}); also the
+ *     time that it has to find a new controller
+ * @param streamGraceMs the time until a broker with a broken stream, or the former controller, is fenced
+ * @param fenceRetryMs the time after which a fencing that is not yet in the image is resubmitted
+ * @param flapWindowMs older fencings are not counted
+ * @param flapsFree the number of fencings in the window that cause no delay
+ * @param unfenceDelayMs the delay after the next fencing, which doubles with each further one
+ * @param unfenceDelayMaxMs the maximum delay
  */
 public record LivenessSettings(
         long sessionTimeoutMs,
@@ -28,7 +28,7 @@ public record LivenessSettings(
         }
     }
 
-    /** The defaults for the two settings that a configuration has. */
+    /** Creates settings from the two configurable values, with defaults for the rest. */
     public static LivenessSettings of(long sessionTimeoutMs, long streamGraceMs) {
         return new LivenessSettings(sessionTimeoutMs, streamGraceMs, 1_000, 60_000, 3, 500, 10_000);
     }

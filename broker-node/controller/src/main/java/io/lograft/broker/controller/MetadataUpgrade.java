@@ -11,8 +11,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Decides whether the cluster can go on with a later {@link MetadataVersion}: once all voters and all live brokers know
- * it. A broker that is away and comes back with a build that is too old is refused. Pure.
+ * Checks whether the cluster can upgrade to a later {@link MetadataVersion}, which all voters and all live brokers must
+ * support. A broker that later returns with too old a build is refused. Pure.
  */
 final class MetadataUpgrade {
     private MetadataUpgrade() {}

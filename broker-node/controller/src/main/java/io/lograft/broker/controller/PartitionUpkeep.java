@@ -8,8 +8,8 @@ import io.lograft.model.PartitionId;
 import java.util.List;
 
 /**
- * Gives partitions their preferred leaders and their missing replicas once brokers are back. A command goes to the
- * quorum only where it would change something. Owned by: controller loop.
+ * Runs the controller's periodic tasks for partitions: electing preferred leaders, and adding missing replicas once
+ * brokers are back. It submits a command only if that would change something. Owned by: controller loop.
  */
 final class PartitionUpkeep {
     private static final long MISSING_REPLICAS_LOOK_MS = 2_000;

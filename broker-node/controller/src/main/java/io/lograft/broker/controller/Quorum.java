@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The quorum in which this broker has a part, as the services of brokers use it: see {@link MetadataQuorum}. */
+/**
+ * The interface through which the controller's services use the local voter of the metadata quorum; see
+ * {@link MetadataQuorum}.
+ */
 public interface Quorum {
     boolean isController();
 

@@ -21,12 +21,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The membership of the quorum on behalf of other brokers. Every broker serves it. Safe for use by several threads. */
+/**
+ * The inter-broker gRPC service that adds and removes voters of the metadata quorum, and transfers its leadership.
+ * Every broker serves it. Thread-safe.
+ */
 final class QuorumServiceApi extends QuorumServiceGrpc.QuorumServiceImplBase {
 
     /** Gets this broker ready to be added to the quorum that was formed of these voters. */
     interface VoterPreparation {
-        /** Fails with a StatusRuntimeException that says why. */
+        /** Prepares the local voter. Fails with a {@code StatusRuntimeException} that has the reason. */
         CompletableFuture<Voter> prepare(List<Voter> formation);
     }
 

@@ -1,13 +1,12 @@
 package io.lograft.broker.controller;
 
 /**
- * Notices that this broker leads the quorum although no other broker reaches it: other voters answer on their Raft
- * ports, but no broker has come to the controller. Such a leader fences all others, and nothing fails over any more, so
- * it hands over to a voter that can be reached, under which the others come back.
+ * Detects that this broker is the controller but no other broker can reach it: other voters respond on their Raft
+ * ports, yet none has a session. Such a controller would fence all others and stop failover, so it transfers the
+ * leadership to another voter.
  *
- * <p>Where it is elected again, or no voter took over, it waits twice as long each time, so that voters that all cannot
- * be reached, or that are merely slow, do not pass leadership to and fro. Times are monotonic milliseconds. Owned by:
- * controller loop.
+ * <p>If it is elected again, or no voter took over, the timeout doubles each time. So voters that are all unreachable,
+ * or just slow, do not keep swapping the leadership. Times are monotonic milliseconds. Owned by: controller loop.
  */
 final class ReachWatch {
     private static final int DOUBLINGS_MAX = 6;
@@ -23,12 +22,12 @@ final class ReachWatch {
     }
 
     /**
-     * Looks at how things are now; to be called several times a second.
+     * Checks the current state. Must be called several times a second.
      *
-     * @param isController this broker leads
+     * @param isController this broker is the controller
      * @param isReached another broker has a session with it
-     * @param hasSuccessor another voter answers, and could lead
-     * @return true where this broker is to hand over now
+     * @param hasSuccessor another voter responds, and could lead
+     * @return true if this broker should transfer the leadership now
      */
     boolean observe(boolean isController, boolean isReached, boolean hasSuccessor, long nowMs) {
         if (isController && isReached) {

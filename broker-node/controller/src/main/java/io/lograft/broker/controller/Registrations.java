@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Registers brokers, or resumes their sessions. A broker id that another process seems to hold is given away only once
- * the old process no longer answers at its port. Owned by: controller loop.
+ * Registers brokers on the controller, or resumes their sessions. A broker id that another process seems to hold is
+ * reassigned only once that process no longer responds at its port. Owned by: controller loop.
  */
 final class Registrations {
     private final ControllerRuntime runtime;
@@ -35,11 +35,11 @@ final class Registrations {
         this.quorum = quorum;
     }
 
-    /** A registration that is asked for; everything in it is well-formed. */
+    /** A validated registration request. */
     private record Asked(
             SessionPeer peer, SessionRequest.Register request, UUID incarnation, List<DirectoryId> directories) {}
 
-    /** The first message of a session; throws IllegalArgumentException where something in it is malformed. */
+    /** Handles a session's first message. Throws {@code IllegalArgumentException} if it is malformed. */
     void register(SessionPeer peer, SessionRequest.Register request) {
         String clusterId = runtime.image().clusterId();
         if (!request.getClusterId().isEmpty() && !request.getClusterId().equals(clusterId)) {

@@ -17,7 +17,8 @@ import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.WireBytes;
 
 /**
- * The controller's end of one session stream. Owned by: controller loop.
+ * The controller's end of one broker's session stream, on which it sends metadata images and changes. Owned by:
+ * controller loop.
  */
 final class SessionPeer {
     private static final int IMAGE_PART_BYTES = 1 << 20;
@@ -107,7 +108,7 @@ final class SessionPeer {
         observer.onNext(response);
     }
 
-    /** Tells of a proposal that was refused. */
+    /** Notifies the broker that an ISR proposal was refused. */
     void refuseProposal(IsrProposal proposal, CommandReply reply) {
         send(SessionResponse.newBuilder()
                 .setIsrRefusals(SessionResponse.IsrRefusals.newBuilder()

@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raises the cluster's metadata version once {@link MetadataUpgrade} allows it. A new cluster has no former build to go
- * back to, and takes the latest version by itself. Others wait for their operator. Owned by: controller loop.
+ * Raises the cluster's metadata version once {@link MetadataUpgrade} allows it. A new cluster has no earlier build to
+ * roll back to, and takes the latest version automatically. Any other waits for its operator. Owned by: controller
+ * loop.
  */
 final class VersionRaiser {
     private static final Logger LOG = LoggerFactory.getLogger(VersionRaiser.class);
@@ -39,7 +40,10 @@ final class VersionRaiser {
         isFounder = true;
     }
 
-    /** Where all brokers know a later version, takes it in a new cluster, and tells the operator of any other once. */
+    /**
+     * Upgrades a new cluster if all brokers support a later version. In any other cluster, logs once that an upgrade is
+     * possible.
+     */
     void raiseOrOffer() {
         warnOfTakenNames();
         int present = controller.image().metadataVersion();

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks after the voters: has {@link VoterWatch} notice one that stands still and carries out what follows, and tells
- * all sessions who the voters are. Owned by: controller loop.
+ * Announces the metadata quorum's voters, and which of them are stalled, to all broker sessions. It runs
+ * {@link VoterWatch} and executes its effects. Owned by: controller loop.
  */
 final class VoterAnnouncer {
     private static final Logger LOG = LoggerFactory.getLogger(VoterAnnouncer.class);
@@ -48,7 +48,7 @@ final class VoterAnnouncer {
         voters = VoterSet.UNKNOWN;
     }
 
-    /** The members of the quorum are others. */
+    /** Announces a new set of voters. */
     void votersChanged(VoterSet now) {
         LOG.info("the voters of the metadata quorum are {}, since index {}", now.voters(), now.index());
         voters = now;
@@ -66,12 +66,12 @@ final class VoterAnnouncer {
                 .build();
     }
 
-    /** Voters whose log stands still, as far as is known here. Any thread. */
+    /** Returns the voters whose Raft log is known to be stalled. Any thread. */
     NavigableSet<BrokerId> stalled() {
         return stalled;
     }
 
-    /** Takes the controller's list of the voters that stand still. */
+    /** Records the controller's list of stalled voters. */
     void stalledAnnounced(Set<BrokerId> standing) {
         watch.told(standing);
     }

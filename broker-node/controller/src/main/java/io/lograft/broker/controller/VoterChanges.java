@@ -28,15 +28,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes of the voters at the controller, one at a time: {@link VoterRules} says what is refused, the quorum does the
- * rest. Each ends within its time. Owned by: controller loop; answers come on it.
+ * Adds and removes voters of the metadata quorum, and transfers its leadership, one change at a time.
+ * {@link VoterRules} validates each change, and each ends within its timeout. Owned by: controller loop, which also
+ * runs the callbacks.
  */
 final class VoterChanges {
     private static final Logger LOG = LoggerFactory.getLogger(VoterChanges.class);
     private static final long PREPARE_MS_MAX = 15_000;
     private static final long LOOK_MS = 50;
     private static final long FIRST_ANSWERS_MS_MAX = 2_000;
-    /** A pause of the successor spoils a hand-over. The quorum takes no commands during one, so the tries are few. */
+    /**
+     * A leadership transfer fails if the successor pauses. It is retried only a few times, because the quorum accepts
+     * no commands meanwhile.
+     */
     private static final Tries HAND_OVER_TRIES = new Tries(3, 0);
 
     /** A try lasts as long as the new voter answers, so these are used up only by a minute or so of silence. */
@@ -66,8 +70,8 @@ final class VoterChanges {
     }
 
     /**
-     * Gives one broker's vote to another in a single change, so the quorum never has an even size. If the vote is this
-     * broker's, it hands over, and its successor has to be asked.
+     * Moves one broker's vote to another in a single change, so the quorum never has an even size. For this broker's
+     * vote, it only transfers the leadership, and the caller must retry on the new controller.
      */
     void move(Quorum quorum, BrokerId from, BrokerId to, long timeoutMs, Consumer<CommandReply> done) {
         Rule rule = status ->
@@ -118,7 +122,10 @@ final class VoterChanges {
         };
     }
 
-    /** Takes the broker's vote away. Where that is this one, it hands over, and its successor has to be asked. */
+    /**
+     * Removes a voter. For this broker, it only transfers the leadership, and the caller must retry on the new
+     * controller.
+     */
     void remove(Quorum quorum, BrokerId broker, long timeoutMs, Consumer<CommandReply> done) {
         Rule rule = status -> VoterRules.refuseRemoving(broker, status);
         if (broker.equals(self)) {
@@ -190,7 +197,10 @@ final class VoterChanges {
         look(new Request(quorum, rule, step, patientUntilMs, nowMs + timeoutMs), tries, done);
     }
 
-    /** A refusal waits until {@code patientUntilMs} for voters that have not answered a new controller yet. */
+    /**
+     * A requested change. Until {@code patientUntilMs}, it is not refused while voters have yet to respond to a new
+     * controller.
+     */
     private record Request(Quorum quorum, Rule rule, Step step, long patientUntilMs, long deadlineMs) {}
 
     private void look(Request request, Tries tries, Consumer<CommandReply> done) {
@@ -236,7 +246,7 @@ final class VoterChanges {
         void failed(RemoteError failure);
     }
 
-    /** Another broker's answer is checked like a request: it must not end this one. */
+    /** Handles a broker's response. It is validated like a request, so that it cannot crash this broker. */
     private static void answered(PrepareVoterResponse answer, BrokerId broker, Prepared prepared) {
         Voter voter;
         try {

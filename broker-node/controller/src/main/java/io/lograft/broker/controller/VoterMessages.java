@@ -6,11 +6,11 @@ import io.lograft.model.BrokerId;
 import java.util.Collection;
 import java.util.List;
 
-/** Voters as they travel between brokers. */
+/** Converts the voters of the metadata quorum to and from their form in gRPC messages. */
 final class VoterMessages {
     private VoterMessages() {}
 
-    /** The message for these voters, of which some stand still. */
+    /** Encodes the voters, with those that are stalled. */
     static io.lograft.proto.v1.VoterSet of(VoterSet voters, Collection<BrokerId> stalled) {
         return io.lograft.proto.v1.VoterSet.newBuilder()
                 .setIndex(voters.index())

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which changes of the quorum are refused before they begin. Pure; the leader's view of the quorum is the input. Raft
- * itself keeps concurrent changes safe: these rules keep an operator from a quorum that nothing could change any more.
+ * Validates changes of the metadata quorum's voters before they begin, from the leader's view. Raft itself keeps
+ * concurrent changes safe; these rules prevent an operator from creating a quorum without a working majority. Pure.
  */
 final class VoterRules {
     /** With so many entries to go a voter takes over within a few milliseconds. */
@@ -85,7 +85,10 @@ final class VoterRules {
                                 + " are allowed");
     }
 
-    /** A controller that is deposed during a change may have it in its log, and its successor may complete it. */
+    /**
+     * Maps {@code NOT_CONTROLLER} to {@code OUTCOME_UNKNOWN} for a started change, which the next controller may still
+     * complete.
+     */
     static CommandReply ofBegunChange(CommandReply reply) {
         return reply.error() == ErrorCode.NOT_CONTROLLER
                 ? CommandReply.refused(
@@ -93,13 +96,16 @@ final class VoterRules {
                 : reply;
     }
 
-    /** An addition or removal that is repeated after an unknown outcome has succeeded where it finds itself made. */
+    /** Treats the retry of an addition or removal as successful if the change has already been applied. */
     static CommandReply ofRepeatedChange(CommandReply reply) {
         boolean isMade = reply.error() == ErrorCode.ALREADY_A_VOTER || reply.error() == ErrorCode.UNKNOWN_VOTER;
         return isMade ? CommandReply.OK : reply;
     }
 
-    /** True just after an election or a hand-over, while a refusal might only mean that answers are on their way. */
+    /**
+     * Returns true just after a leader change, while a refusal might only mean that the voters' first responses are in
+     * flight.
+     */
     static boolean awaitsFirstAnswers(QuorumStatus status) {
         return status.voters().stream().anyMatch(voter -> voter.isInContact() && !voter.answers());
     }

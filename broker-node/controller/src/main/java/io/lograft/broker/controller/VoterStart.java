@@ -6,16 +6,16 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * Whose metadata log has to be up to date before a voter's broker says that it is ready. An operator who sees "ready"
- * may stop another broker next.
+ * Checks that the voters' metadata logs are up to date before a voting broker reports that it is ready. An operator who
+ * sees "ready" may stop another broker next.
  *
  * <pre>
- * the quorum was formed while this process ran   all voters: none is known yet to work
- * it was formed before                           this voter alone: another may be down, and must not hold this one up
+ * the quorum was formed while this process ran   wait for all voters: none is known yet to work
+ * it was formed before                           wait only for this voter: another may be down
  * </pre>
  *
- * <p>Up to date is a voter that has what the controller had committed when this broker was let in. The condition has to
- * hold once; {@link VoterWatch} watches voters from then on. Safe for use by several threads.
+ * <p>A voter is up to date if it has what the controller had committed when this broker was unfenced. This has to hold
+ * only once; {@link VoterWatch} monitors the voters afterwards. Thread-safe.
  */
 final class VoterStart {
     private static final long UNKNOWN = -1;

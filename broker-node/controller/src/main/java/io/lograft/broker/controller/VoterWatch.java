@@ -11,40 +11,40 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Notices a voter that answers its leader but whose copy of the log stands still, and decides what to do about it. Only
- * the leader can tell that from a voter that is down; the others believe what it tells them, so that the next leader
- * knows of a voter that stands still already.
+ * Detects a voter that responds to its leader but whose Raft log does not advance, and decides how to react. Only the
+ * leader can distinguish that from a voter that is down. The others adopt its announcements, so that the next leader
+ * already knows of a stall.
  *
  * <pre>
- * a voter moves              its match or its commit index rises, or it has all that the leader has committed
- * it stands still            it answers, and has lacked something committed for the stall time without moving
- *   then, at the leader      alarm; the leader hands over, as a new leader finds out again what the voter has
- * it still stands still      the stall time after the term has changed, or after the hand-over came to nothing:
- *                            it needs to be replaced, and an operator is told so
+ * a voter advances           its match or commit index rises, or it has all that the leader has committed
+ * it is stalled              it responds, but has lacked committed entries for the stall time without advancing
+ *   then, on the leader      alarm; leadership transfer, since a new leader finds out again what the voter has
+ * it is still stalled        the stall time after the term has changed, or after the transfer has failed:
+ *                            it must be replaced, which is logged for the operator
  * </pre>
  *
- * <p>A leader hands over at most once for a voter's stall, so two leaders do not pass leadership to and fro. Times are
+ * <p>The leadership is transferred at most once for each stall, so two leaders do not keep swapping it. Times are
  * monotonic milliseconds. Owned by: controller loop.
  */
 final class VoterWatch {
     /** An action; only a leader has any. */
     sealed interface Effect {
-        /** The voter stands still. */
+        /** The voter is stalled. */
         record Alarm(BrokerId voter, long matchIndex, long commitIndex) implements Effect {}
 
-        /** Leadership is to move to another voter than the one that stands still. */
+        /** The leadership should move to a voter other than the stalled one. */
         record HandOver(BrokerId stalled) implements Effect {}
 
-        /** Another leader has not helped. */
+        /** The voter is still stalled after a leadership transfer, and must be replaced. */
         record ReplacementNeeded(BrokerId voter) implements Effect {}
 
-        /** It moves again. */
+        /** The voter's log advances again. */
         record Recovered(BrokerId voter) implements Effect {}
 
-        /** It does not answer. */
+        /** The voter does not respond. */
         record Silent(BrokerId voter) implements Effect {}
 
-        /** It answers again. */
+        /** The voter responds again. */
         record Heard(BrokerId voter) implements Effect {}
     }
 
@@ -78,12 +78,12 @@ final class VoterWatch {
         this.stallMs = stallMs;
     }
 
-    /** The leader says that these stand still. */
+    /** Records the voters that the leader has announced as stalled. */
     void told(Set<BrokerId> standing) {
         told = standing;
     }
 
-    /** Looks at the quorum as it is now; to be called every second or so. */
+    /** Checks the quorum's status, and returns the effects. Must be called about once a second. */
     List<Effect> observe(QuorumStatus status, boolean isLeader, long nowMs) {
         List<Effect> effects = new ArrayList<>();
         NavigableSet<BrokerId> standing = new TreeSet<>();
@@ -109,7 +109,7 @@ final class VoterWatch {
         return effects;
     }
 
-    /** The voters that stand still. */
+    /** Returns the stalled voters. */
     NavigableSet<BrokerId> stalled() {
         return stalled;
     }
@@ -140,7 +140,7 @@ final class VoterWatch {
     private void follow(
             Track track, QuorumStatus.VoterStatus voter, QuorumStatus status, long nowMs, List<Effect> effects) {
         long index = indexOf(voter);
-        // Silence is another trouble, with another cure: the voter is down or cut off.
+        // A silent voter is not stalled: it is down or cut off, which needs another remedy.
         if (index > track.index || index >= status.commitIndex() || track.isSilent) {
             track.index = Math.max(index, track.index);
             track.lackingSinceMs = nowMs;

@@ -1,7 +1,8 @@
 /**
- * A broker's work as the controller: it keeps the sessions of all brokers, decides which of them live, and sends them
- * every change of the metadata.
+ * The controller role of a broker: it holds the sessions of all brokers, fences those that are down, and sends them
+ * every metadata change.
  *
- * <p>{@link io.lograft.broker.controller.BrokerLiveness} decides; it is pure and knows neither clock nor network.
+ * <p>{@link io.lograft.broker.controller.BrokerLiveness} decides on fencing. It is pure, and uses neither clock nor
+ * network.
  */
 package io.lograft.broker.controller;

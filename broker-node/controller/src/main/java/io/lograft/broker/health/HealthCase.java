@@ -8,7 +8,7 @@ import io.lograft.metadata.command.HealthVerdict.Stage;
 import java.util.Optional;
 
 /**
- * Follows the symptoms of one log directory, or of one broker as a whole, over time.
+ * Tracks the symptoms of one log directory, or of a whole broker, over time, and derives its next health verdict.
  *
  * <pre>
  * verdict               when                                  then
@@ -20,7 +20,8 @@ import java.util.Optional;
  *                       no symptom for the probation          none; a relapse gets twice the probation
  * </pre>
  *
- * <p>The verdict itself is in the metadata. A new controller begins the probation again, and forgets earlier verdicts.
+ * <p>The verdict itself is in the metadata. A new controller restarts the probation, and does not know earlier
+ * verdicts.
  */
 final class HealthCase {
     /** Brokers report at different moments, so a comparison counts only once it has held for this long. */
@@ -30,7 +31,7 @@ final class HealthCase {
     private static final int PROBATION_FACTOR_MAX = 64;
 
     /**
-     * The circumstances of one look at all cases.
+     * The inputs that all trackers share in one evaluation round.
      *
      * @param stage the stage that a new verdict gets
      */
@@ -96,7 +97,10 @@ final class HealthCase {
                 verdict.probationMs());
     }
 
-    /** Trouble that spreads lets nothing back in, because that would be a move too. */
+    /**
+     * Returns true if a verdict remains enforced. It does so even when symptoms become widespread, because readmitting
+     * the broker would be a move too.
+     */
     private static boolean staysEnforced(HealthVerdict verdict, Round round) {
         return verdict.stage().isEnforced() && round.stage() != Stage.ADVISED;
     }

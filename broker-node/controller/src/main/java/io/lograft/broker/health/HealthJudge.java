@@ -17,8 +17,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The controller's core for sick brokers. It takes the brokers' vitals, and says which verdicts in the metadata should
- * change. Times are monotonic milliseconds. Owned by: controller loop, for one term.
+ * Decides on the controller which brokers and log directories are sick. It takes the brokers' health samples, and
+ * returns the changes to the health verdicts in the metadata. Times are monotonic milliseconds. Owned by: controller
+ * loop, for one term.
  */
 public final class HealthJudge {
     /** The time between two calls of {@link #judge}. */
@@ -83,7 +84,10 @@ public final class HealthJudge {
         return new Ruling(changes, isStalled && settings.acts() && !isBraked);
     }
 
-    /** The disks come first, because a hung disk is the usual reason for a blocked thread. */
+    /**
+     * Returns a broker's next verdicts. The disks come first, because a hung disk is the usual reason for a blocked
+     * thread.
+     */
     private List<HealthVerdict> verdicts(
             BrokerImage broker, Map<DirectoryId, HealthSurvey.Symptom> symptoms, HealthCase.Round round) {
         List<DirectoryId> subjects = new ArrayList<>(broker.directories().usable());

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
-/** The values of {@link HealthSettingTable}. */
+/** The mode and thresholds for detecting sick brokers, from {@link HealthSettingTable}. */
 public record HealthSettings(boolean acts, long stallMs, long slowFsyncMs, long probationMs) {
     /** The settings of one broker, which was started with the values that {@code configured} gives. */
     public static HealthSettings of(

@@ -17,14 +17,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 
-/** Compares the vitals of all brokers at one moment, and finds their symptoms. */
+/**
+ * Compares the current health samples of all brokers, and finds hung or slow disks, blocked threads and broken links.
+ */
 final class HealthSurvey {
     private static final int SLOW_FACTOR = 5;
 
     /** A disk that flushes this much, and a tenth more than the others, is slow from its load. */
     private static final long BUSY_BYTES_PER_SECOND = 20_000_000;
 
-    /** Something that is wrong now, with words for a person. */
+    /** A current problem, with a description for operators. */
     record Symptom(Kind kind, String detail) {}
 
     private final ClusterImage image;
@@ -62,7 +64,10 @@ final class HealthSurvey {
         return isMajority(troubledCount());
     }
 
-    /** The same if the silent brokers are no better off. A new controller has not heard them yet. */
+    /**
+     * Returns true if the symptoms would be widespread with all brokers that have not reported yet, as after a
+     * controller change.
+     */
     boolean mayBeWidespread() {
         return isMajority(troubledCount() + liveCount() - vitals.size());
     }
@@ -81,7 +86,10 @@ final class HealthSurvey {
                 .count();
     }
 
-    /** Brokers run into a shared stall at different moments, and report at different moments. */
+    /**
+     * Returns true from a third of the stall time on, because brokers hit and report a shared stall at different
+     * moments.
+     */
     private boolean isNearStall(long stalledMs) {
         return stalledMs >= settings.stallMs() / 3;
     }
@@ -118,7 +126,7 @@ final class HealthSurvey {
                                 + Math.max(1, usualMs) + " ms on other brokers"));
     }
 
-    /** Of two middle values it takes the greater, so that most of the other disks must be faster. */
+    /** Returns the upper median, so that most other disks must be faster for one to count as slow. */
     private static long median(List<Vitals.OfDisk> disks, ToLongFunction<Vitals.OfDisk> figure) {
         return disks.stream().mapToLong(figure).sorted().toArray()[disks.size() / 2];
     }

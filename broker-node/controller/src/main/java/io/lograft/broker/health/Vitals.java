@@ -5,10 +5,10 @@ import io.lograft.model.BrokerId;
 import java.util.List;
 
 /**
- * What a broker has measured of its own health.
+ * A broker's measurements of its disks, threads and peer connections, as sent in its heartbeats.
  *
- * @param stalledLoopMs the longest time for which one of its network threads has stood still
- * @param unreachable the live brokers that do not answer it
+ * @param stalledLoopMs the longest current stall of its network threads
+ * @param unreachable the live brokers that do not respond to it
  */
 public record Vitals(List<OfDisk> disks, long stalledLoopMs, List<BrokerId> unreachable) {
     /**
@@ -20,7 +20,7 @@ public record Vitals(List<OfDisk> disks, long stalledLoopMs, List<BrokerId> unre
     public record OfDisk(
             DirectoryId id, String path, String oldest, long oldestMs, long fsyncMs, long flushedBytesPerSecond) {}
 
-    /** The longest time for which a disk or a loop has stood still. */
+    /** Returns the longest current stall of any disk or loop. */
     long stalledMs() {
         return disks.stream().mapToLong(OfDisk::oldestMs).reduce(stalledLoopMs, Math::max);
     }

@@ -4,20 +4,23 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
 
 /**
- * What the runtime must know about the requests of one kind of coordinator. Immutable.
+ * Describes one kind of coordinator (group, transaction or queue state) to the shared runtime: its internal topic, and
+ * how its requests are routed and refused. Immutable.
  *
- * @param <Q> requests
- * @param <A> their answers
+ * @param <Q> the request type
+ * @param <A> the response type
  */
 public interface CoordinatorKind<Q, A> {
     InternalTopic topic();
 
-    /** The partition whose leader decides about the request; usually {@link CoordinatorTopic#partitionOf}. */
+    /** Returns the partition whose leader handles the request; usually {@link CoordinatorTopic#partitionOf}. */
     int partitionOf(Q request, int partitionCount);
 
-    /** The answer for a request that the runtime refuses. */
+    /** Builds the error response for a request that the runtime refuses. */
     A refusal(ErrorCode code, String message);
 
-    /** True for a request that may append much, and is therefore refused while much waits for the log. */
+    /**
+     * Returns true if the request may append many bytes. Such requests are refused while the write backlog is large.
+     */
     boolean isBulky(Q request);
 }

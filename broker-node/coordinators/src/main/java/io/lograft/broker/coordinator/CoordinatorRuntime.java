@@ -26,22 +26,22 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * All coordinators of one kind on this broker: one shard for each partition of their internal topic of which it has a
- * replica, active where it leads. Safe for use by several threads.
+ * Runs all coordinators of one kind on this broker. It has one shard for each local replica of their internal topic,
+ * and a shard is active while its replica is the leader. Thread-safe.
  *
- * @param <C> the core that decides
- * @param <Q> requests
- * @param <A> their answers
+ * @param <C> the coordinator's state machine
+ * @param <Q> the request type
+ * @param <A> the response type
  */
 public final class CoordinatorRuntime<C extends ShardCore<Q, A>, Q, A> implements PartitionRegistry.Watcher {
     private static final long COLLECT_WITHIN_MS = 5_000;
 
-    /** Makes an empty core for the partition of this number. */
+    /** Creates an empty core for a partition. */
     public interface CoreFactory<T, R> {
         T create(int partition, ShardInbox<R> inbox);
     }
 
-    /** What the core of one partition holds, and the leader epoch in which it does. */
+    /** The entries of one partition's core, with the leader epoch in which they were read. */
     public record Snapshot<T>(int partition, int leaderEpoch, Collection<T> entries) {}
 
     /** A shard with the loop that it runs on and the replica that holds its state. */
@@ -55,9 +55,9 @@ public final class CoordinatorRuntime<C extends ShardCore<Q, A>, Q, A> implement
     private final Map<PartitionId, Hosted<CoordinatorShard<C, Q, A>>> shards = new ConcurrentHashMap<>();
 
     /**
-     * Coordinates on these loops; {@code image} tells the newest metadata here.
+     * Creates a runtime on these loops; {@code image} supplies this broker's latest metadata.
      *
-     * @param isClockSound false while nothing may be forgotten for its age
+     * @param isClockSound false while the wall clock is unreliable, so that nothing may expire
      */
     public CoordinatorRuntime(
             CoordinatorKind<Q, A> kind,
@@ -97,7 +97,9 @@ public final class CoordinatorRuntime<C extends ShardCore<Q, A>, Q, A> implement
         }
     }
 
-    /** Tells every core that topics or partitions came or went. See {@link CoordinatorShard#topicsChanged}. */
+    /**
+     * Notifies every core that topics or partitions were added or removed. See {@link CoordinatorShard#topicsChanged}.
+     */
     public void topicsChanged(BiConsumer<C, ShardTurn<A>> change) {
         shards.values()
                 .forEach(hosted -> hosted.loop().execute(() -> hosted.shard().topicsChanged(change)));
@@ -136,16 +138,17 @@ public final class CoordinatorRuntime<C extends ShardCore<Q, A>, Q, A> implement
     }
 
     /**
-     * Decides about a request whose key is coordinated here, or refuses it.
+     * Routes a request to its shard, or refuses it if this broker is not its coordinator.
      *
-     * @param gone completes when the connection by which the request came is gone
+     * @param gone completes when the request's connection closes
      */
     public CompletableFuture<A> handle(Q request, CompletableFuture<Void> gone) {
         return send(request, (shard, reply, ignoredEpoch) -> shard.handle(request, gone, reply::complete));
     }
 
     /**
-     * As {@link #handle}, for a question: the answer is not of an earlier leadership than the metadata here name now.
+     * Handles a query like {@link #handle}, but never responds from a leader epoch older than the one in this broker's
+     * metadata.
      */
     public CompletableFuture<A> handleAsOfNow(Q request, CompletableFuture<Void> gone) {
         return send(request, (shard, reply, epoch) -> shard.handleAsOf(epoch, request, gone, reply::complete));
@@ -183,9 +186,9 @@ public final class CoordinatorRuntime<C extends ShardCore<Q, A>, Q, A> implement
     }
 
     /**
-     * Asks every core that is active here. Fails with a {@link TimeoutException} if a shard is still loading after a
-     * while, and with a {@link RejectedExecutionException} if a loop has too much to do: a list that silently lacks
-     * some entries would be worse.
+     * Queries every active core on this broker. Rather than return an incomplete list, it fails with a
+     * {@link TimeoutException} if a shard loads for too long, and with a {@link RejectedExecutionException} if a loop
+     * is overloaded.
      */
     public <T> CompletableFuture<List<T>> collect(Function<C, Collection<T>> question) {
         List<CompletableFuture<Collection<T>>> parts = new ArrayList<>();
@@ -200,7 +203,10 @@ public final class CoordinatorRuntime<C extends ShardCore<Q, A>, Q, A> implement
         return joined(parts).orTimeout(COLLECT_WITHIN_MS, TimeUnit.MILLISECONDS);
     }
 
-    /** For metrics, which had better lack some entries than wait: a shard that is loading or busy is left out. */
+    /**
+     * Queries the active cores, and skips shards that are loading or busy. Meant for metrics, where an incomplete
+     * result is better than waiting.
+     */
     public <T> CompletableFuture<List<T>> sample(Function<C, Collection<T>> question, long withinMs) {
         List<CompletableFuture<Collection<T>>> parts = new ArrayList<>();
         for (var hosted : shards.values()) {
@@ -212,7 +218,7 @@ public final class CoordinatorRuntime<C extends ShardCore<Q, A>, Q, A> implement
         return joined(parts);
     }
 
-    /** For backups: asks each core that is active here, and leaves out those that are loading. */
+    /** Takes a snapshot of each active core for a backup. Skips shards that are loading. */
     public <T> CompletableFuture<List<Snapshot<T>>> snapshots(Function<C, Collection<T>> question) {
         List<CompletableFuture<Collection<Snapshot<T>>>> parts = new ArrayList<>();
         shards.forEach((id, hosted) -> {

@@ -17,16 +17,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The coordinator of one partition of an internal topic, while this broker leads it. Loads the partition as far as
- * it reached when this leadership was seen, once all of that is committed; then decides. Answers wait until everything
- * that was decided before them is committed. Where the outcome of an append is not known, the shard drops its state and
- * reloads.
+ * Runs the coordinator for one partition of an internal topic, such as {@code __consumer_offsets}, while this broker
+ * leads it.
  *
- * <p>Owned by: its loop, but for {@link #viewChanged}.
+ * <p>On becoming leader it replays the partition up to the log end of that moment, as the records commit, and then
+ * serves requests. A response is held until all earlier records are committed. If the outcome of an append is unknown,
+ * the shard drops its state and reloads.
  *
- * @param <C> the core that decides
- * @param <Q> requests
- * @param <A> their answers
+ * <p>Owned by: its loop, except for {@link #viewChanged}.
+ *
+ * @param <C> the coordinator's state machine
+ * @param <Q> the request type
+ * @param <A> the response type
  */
 public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorShard.class);
@@ -63,10 +65,12 @@ public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
     private long lastRequestId;
     private long tickDueMs = Long.MAX_VALUE;
 
-    /** An answer that waits for everything up to this many batches to be committed. */
+    /** A response that is held until this many batches are committed. */
     private record Waiting<T>(long batches, long requestId, T reply) {}
 
-    /** An action of the core that waits in the same way. Unlike an answer, it is never refused. */
+    /**
+     * An action of the core that is held until this many batches are committed. Unlike a response, it is never refused.
+     */
     private record Deferred(long batches, Runnable action) {}
 
     /** A request that waits until the shard is loaded. */
@@ -77,7 +81,7 @@ public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
         }
     }
 
-    /** {@code cores} makes an empty core each time the partition is loaded. */
+    /** Creates a shard; {@code cores} supplies an empty core each time the partition is loaded. */
     public CoordinatorShard(
             CoordinatorKind<Q, A> kind, ShardPartition partition, ShardLoop loop, Function<ShardInbox<A>, C> cores) {
         this.kind = kind;
@@ -87,7 +91,7 @@ public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
         this.writer = new ShardLogWriter(partition, loop, this::carryOut, this::batchInDoubt, this::refuseWaiting);
     }
 
-    /** The partition may have another leader or high watermark. Any thread. */
+    /** Signals that the partition's leader or high watermark may have changed. Callable from any thread. */
     public void viewChanged() {
         loop.execute(this::checkPartition);
     }
@@ -132,7 +136,10 @@ public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
         late.forEach(Runnable::run);
     }
 
-    /** Everything that an earlier leader, or this one, may have acknowledged is below the end of the log as of now. */
+    /**
+     * Starts replaying up to the current log end, which covers everything that this or an earlier leader may have
+     * acknowledged.
+     */
     private void startLoading(int leaderEpoch) {
         state = State.LOADING;
         epoch = leaderEpoch;
@@ -186,9 +193,9 @@ public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
     }
 
     /**
-     * Decides about a request; the reply comes once, on the loop.
+     * Handles a request. The reply is delivered once, on the loop.
      *
-     * @param gone completes when the connection by which the request came is gone
+     * @param gone completes when the request's connection closes
      */
     public void handle(Q request, CompletableFuture<Void> gone, Consumer<A> reply) {
         if (state == State.LOADING) {
@@ -220,8 +227,8 @@ public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
     }
 
     /**
-     * As {@link #handle}, for an answer that must not come from an earlier leadership than this one: refused where the
-     * shard has not seen it yet, and might show outdated state.
+     * Handles a request like {@link #handle}, but refuses it if the shard has not reached this leader epoch and might
+     * return stale state.
      */
     public void handleAsOf(int leaderEpoch, Q request, CompletableFuture<Void> gone, Consumer<A> reply) {
         if (state == State.FOLLOWING || epoch < leaderEpoch) {
@@ -241,7 +248,7 @@ public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
         }
     }
 
-    /** Asks the core, without changing it, once it is loaded. Gives nothing if another broker leads by then. */
+    /** Runs a read-only query once the core is loaded. The result is empty if another broker leads by then. */
     public <T> void collect(Function<C, Collection<T>> question, Consumer<Collection<T>> reply) {
         if (state == State.LOADING && whenLoaded.size() < REQUESTS_MAX) {
             whenLoaded.add(() -> collect(question, reply));
@@ -250,7 +257,7 @@ public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
         }
     }
 
-    /** As {@link #collect}, but gives nothing while the core is being loaded. */
+    /** Runs a read-only query now. Unlike {@link #collect}, the result is empty while the core is loading. */
     public <T> Collection<T> sample(Function<C, Collection<T>> question) {
         return state == State.ACTIVE ? question.apply(core) : List.of();
     }
@@ -281,7 +288,10 @@ public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
         early.forEach(request -> request.refusal().run());
     }
 
-    /** Tells the core that topics or partitions came or went. Of the changes during loading it gets the last one. */
+    /**
+     * Notifies the core that topics or partitions were added or removed. Of the changes during loading, only the last
+     * is delivered.
+     */
     public void topicsChanged(BiConsumer<C, ShardTurn<A>> change) {
         if (state == State.ACTIVE) {
             run(turn -> change.accept(core, turn));
@@ -332,8 +342,8 @@ public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
     }
 
     /**
-     * Nothing can be written now. The decisions stand, and are written later; but waiting clients would soon time out
-     * without learning why. All of them ask again.
+     * Fails the held responses with a retriable error while the log cannot be written, so that clients learn the cause
+     * instead of timing out. The decisions stand, and are written later.
      */
     private void refuseWaiting(ErrorCode code, String message) {
         A refused = kind.refusal(
@@ -358,7 +368,7 @@ public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
         return kind.topic().contents();
     }
 
-    /** The partition is here no more. */
+    /** Stops the shard because its replica was removed from this broker. */
     public void close() {
         stop(ErrorCode.NOT_COORDINATOR, partition.name() + " is no longer here");
     }

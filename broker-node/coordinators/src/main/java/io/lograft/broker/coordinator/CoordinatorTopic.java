@@ -25,12 +25,16 @@ import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 
 /**
- * An internal topic as clients of its coordinators see it. It is created when the first client asks for a coordinator,
- * with as many replicas as configured if the cluster has that many brokers. If some of them are down, it gets
- * the missing replicas later. It is not created with fewer than a write needs. Safe for use by several threads.
+ * Creates a coordinator's internal topic on first use, and finds the coordinator of a key, as FindCoordinator does.
+ *
+ * <p>The topic gets the configured number of replicas if the cluster has that many brokers. If some are down, it gets
+ * the missing replicas later, but it is not created with fewer than a write needs. Thread-safe.
  */
 public final class CoordinatorTopic {
-    /** A broker that starts does not know the cluster's metadata version, so it must not blame that. */
+    /**
+     * The error message of a starting broker, which does not know the metadata version yet and must not report it as
+     * too old.
+     */
     public static final String NOT_JOINED = "this broker is starting, and has no metadata yet";
 
     private final InternalTopic topic;
@@ -40,13 +44,13 @@ public final class CoordinatorTopic {
     private final SecureRandom random = new SecureRandom();
 
     /**
-     * How it is made.
+     * The settings with which the topic is created.
      *
      * @param replicationFactor lowered to the number of brokers that the cluster has
      */
     public record Settings(int partitionCount, int replicationFactor, int segmentBytes, TopicDefaults defaults) {}
 
-    /** {@code controller} takes commands, {@code image} tells the newest metadata here. */
+    /** Uses {@code controller} to submit commands, and {@code image} to read this broker's latest metadata. */
     public CoordinatorTopic(
             InternalTopic topic, Supplier<ClusterImage> image, CommandSubmitter controller, Settings settings) {
         this.topic = topic;
@@ -76,7 +80,7 @@ public final class CoordinatorTopic {
         return createIfAbsent().thenApply(refusal -> refusal.orElseGet(() -> locate(key)));
     }
 
-    /** Yields why no coordinator can be found, if the topic could not be created. Never completes exceptionally. */
+    /** Creates the topic if it is missing, and returns the error if that fails. Never completes exceptionally. */
     public CompletableFuture<Optional<Destination>> createIfAbsent() {
         ClusterImage now = image.get();
         if (now.topic(topic.topicName()).isPresent() || !topic.isReservedIn(now.metadataVersion())) {
@@ -90,12 +94,12 @@ public final class CoordinatorTopic {
                 .exceptionally(failure -> Optional.of(unavailable(notYet + failure.getMessage())));
     }
 
-    /** The coordinator of a key by the metadata here; creates nothing. */
+    /** Returns the coordinator of a key according to local metadata. Does not create the topic. */
     public Destination locate(String key) {
         return leader(count -> partitionOf(key, count), topic.keyName() + " '" + key + "'");
     }
 
-    /** The coordinator of the keys of one partition by the metadata here; creates nothing. */
+    /** Returns the coordinator of a partition according to local metadata. Does not create the topic. */
     public Destination leaderOf(int partition) {
         return leader(count -> partition, "number " + partition);
     }
@@ -150,7 +154,7 @@ public final class CoordinatorTopic {
                 random.nextLong(),
                 true,
                 false);
-        // Two brokers may make it at once; for the second one it is there.
+        // Two brokers may race to create the topic, so "already exists" is a success.
         return controller
                 .submit(command)
                 .thenApply(reply -> reply.error() == ErrorCode.TOPIC_ALREADY_EXISTS ? CommandReply.OK : reply);

@@ -3,14 +3,14 @@ package io.lograft.broker.coordinator;
 import java.io.IOException;
 
 /**
- * Joins a coordinator's pure core to its codec, for a {@link CoordinatorShard}. First every record of the partition is
- * replayed, then {@link #loaded} is called once, and from then on requests are decided. The shard replaces the core
- * with a new one whenever it has to load again.
+ * A coordinator's state machine together with its record codec, as run by a {@link CoordinatorShard}. The shard replays
+ * every record of the partition, calls {@link #loaded} once, and then passes in requests. It creates a new core
+ * whenever it reloads.
  *
  * <p>Owned by: the shard's loop.
  *
- * @param <Q> requests
- * @param <A> their answers
+ * @param <Q> the request type
+ * @param <A> the response type
  */
 public interface ShardCore<Q, A> {
     /**
@@ -22,21 +22,23 @@ public interface ShardCore<Q, A> {
 
     void loaded(ShardTurn<A> turn);
 
-    /** Decides about a request. Each request gets one reply, in this turn or a later one. */
+    /** Handles a request. Each request gets one reply, in this call or a later one. */
     void handle(long requestId, Q request, ShardTurn<A> turn);
 
-    /** The connection of an unanswered request is gone. The request still needs its reply. */
+    /** Called when the connection of a pending request closes. The request still needs its reply. */
     default void abandoned(long requestId, Q request, ShardTurn<A> turn) {}
 
     void tick(ShardTurn<A> turn);
 
-    /** The shard makes no more use of this core. */
+    /** Called when the shard discards this core. */
     default void dropped() {}
 
     /** When {@link #tick} is due; Long.MAX_VALUE for never. */
     long nextDeadlineMs();
 
-    /** The same, for a core that can tell it faster by looking only at what this request may have changed. */
+    /**
+     * Returns when {@link #tick} is due. A core may save work by considering only what this request could have changed.
+     */
     default long nextDeadlineMs(Q request) {
         return nextDeadlineMs();
     }

@@ -3,9 +3,9 @@ package io.lograft.broker.coordinator;
 import java.util.function.Consumer;
 
 /**
- * Takes events for one {@link ShardCore} that come without a request, such as the outcome of an effect. Any thread.
+ * Delivers events other than requests, such as the outcome of an effect, to a {@link ShardCore}. Thread-safe.
  *
- * @param <A> answers
+ * @param <A> the response type
  */
 public interface ShardInbox<A> {
     /** Runs the event in a turn of its own on the shard's loop, unless the core has been replaced by then. */

@@ -10,7 +10,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** Reads all committed records of a partition of an internal topic up to an end. Owned by: the shard's loop. */
+/**
+ * Loads a coordinator's state by replaying the committed records of its partition up to an end offset. Owned by: the
+ * shard's loop.
+ */
 final class ShardLogReader {
     private static final int STEP_BYTES = 1 << 20;
 
@@ -20,7 +23,7 @@ final class ShardLogReader {
     private long nextOffset = -1;
     private long recordCount;
 
-    /** How far it got. */
+    /** The result of one read step. */
     enum Progress {
         /** There is more to be read at once. */
         MORE,

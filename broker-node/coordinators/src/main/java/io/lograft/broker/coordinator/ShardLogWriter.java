@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * Appends records to a partition of an internal topic: one batch is under way at a time, and records decided
- * meanwhile go into the next ones. A batch that was surely not appended is sent again; where the outcome is not known,
- * the owner is told, and has to reload.
+ * Appends a coordinator's records to its partition of the internal topic. One batch is in flight at a time, and later
+ * records go into the next batches. A batch that was certainly not appended is retried. If the outcome is unknown, the
+ * shard is notified and must reload.
  *
  * <p>Owned by: the shard's loop.
  */
@@ -30,7 +30,7 @@ final class ShardLogWriter {
 
     private static final long COMMIT_TIMEOUT_MS = 5_000;
     private static final long AGAIN_AFTER_MS = 50;
-    /** After this long without success the owner is told; clients wait little longer for their answers. */
+    /** The shard is notified after appends have failed for this long; clients time out soon afterwards. */
     private static final long PATIENCE_MS = 2_000;
 
     private static final long NEVER = Long.MIN_VALUE;
@@ -46,7 +46,7 @@ final class ShardLogWriter {
     private long lastBatch;
     private long committedBatches;
     private boolean isUnderWay;
-    /** Since when the batch under way is refused, {@link #NEVER} where it is not. */
+    /** When the in-flight batch was first refused, or {@link #NEVER}. */
     private long refusedSinceMs = NEVER;
 
     /** The leader epoch in which the owner decides; its records must not get into the log in another one. */
@@ -55,7 +55,7 @@ final class ShardLogWriter {
     /** Counts abandonments, so that the outcome of an append from before one is ignored. */
     private long era;
 
-    /** {@code stuck} is told again and again while nothing can be appended, with the reason. */
+    /** Creates a writer; {@code stuck} is called repeatedly, with the reason, while nothing can be appended. */
     ShardLogWriter(
             ShardPartition partition,
             ShardLoop loop,
@@ -131,12 +131,12 @@ final class ShardLogWriter {
         return committedBatches;
     }
 
-    /** Size of the batches that wait for the one that is under way. */
+    /** Returns the size of the batches queued behind the one in flight. */
     long waitingBytes() {
         return closedBytes + (builder.isEmpty() ? 0 : builder.sizeBytes());
     }
 
-    /** Sends the next batch, unless one is under way. */
+    /** Sends the next batch, unless one is in flight. */
     void send() {
         if (isUnderWay) {
             return;

@@ -5,17 +5,17 @@ import io.lograft.broker.concurrent.EventLoop;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
-/** The loop that a coordinator runs on: a thread's, or one in simulated time. Any thread. */
+/** The event loop on which a coordinator shard runs, real or simulated. Thread-safe. */
 public interface ShardLoop extends Executor {
     /** Runs a task once, after at least this delay. */
     void schedule(long delayMs, Runnable task);
 
     Clock clock();
 
-    /** False while the time of day is not to be trusted, so that nothing is forgotten for its age. */
+    /** Returns false while the wall clock is unreliable, so that nothing may expire. */
     boolean isClockSound();
 
-    /** The loop of a thread. */
+    /** Adapts a real event loop. */
     static ShardLoop of(EventLoop loop, BooleanSupplier isClockSound) {
         return new ShardLoop() {
             @Override

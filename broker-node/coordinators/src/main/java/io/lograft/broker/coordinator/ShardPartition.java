@@ -6,9 +6,9 @@ import io.lograft.broker.replica.runtime.ProduceWork;
 import io.lograft.broker.replica.runtime.ReadView;
 import java.io.IOException;
 
-/** A coordinator's port to the replica that holds its state: a broker's own, or a simulated one. Any thread. */
+/** The replica, real or simulated, in which a coordinator shard reads and writes its state. Thread-safe. */
 public interface ShardPartition {
-    /** Topic name and partition number, for people. */
+    /** Returns the topic name and partition number, for messages. */
     String name();
 
     /** The replica's current state. */
@@ -26,7 +26,7 @@ public interface ShardPartition {
     /** As {@link PartitionRuntime#readFailed}. */
     void readFailed(IOException failed);
 
-    /** A replica of this broker. */
+    /** Adapts a local replica. */
     static ShardPartition of(PartitionRuntime replica) {
         return new ShardPartition() {
             @Override

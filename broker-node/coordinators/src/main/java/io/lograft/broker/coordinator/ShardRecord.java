@@ -3,5 +3,5 @@ package io.lograft.broker.coordinator;
 import com.google.protobuf.ByteString;
 import java.util.Optional;
 
-/** A record of an internal topic as it is in the log; without a value it removes its key. */
+/** A serialized record of a coordinator's internal topic. A record without a value is a tombstone. */
 public record ShardRecord(ByteString key, Optional<ByteString> value) {}

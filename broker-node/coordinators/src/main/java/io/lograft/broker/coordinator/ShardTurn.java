@@ -3,18 +3,18 @@ package io.lograft.broker.coordinator;
 import java.util.List;
 
 /**
- * One call of a {@link ShardCore}: its time, and the effects that the core may ask for, in order. Valid only during
- * that call.
+ * The context of one call to a {@link ShardCore}. It supplies the time, and collects the core's appends and replies in
+ * order. Valid only during that call.
  *
- * @param <A> answers
+ * @param <A> the response type
  */
 public interface ShardTurn<A> {
-    /** Monotonic, for deadlines. */
+    /** Returns the monotonic time, for deadlines. */
     long nowMs();
 
     long wallMs();
 
-    /** False while the wall clock may be wrong, so that nothing is forgotten for its age. */
+    /** Returns false while the wall clock is unreliable, so that nothing may expire. */
     boolean isWallSound();
 
     /** Appends records that may be spread over batches, so that the next coordinator may find only the first ones. */

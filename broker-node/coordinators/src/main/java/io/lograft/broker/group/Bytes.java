@@ -3,7 +3,7 @@ package io.lograft.broker.group;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/** Bytes that the coordinator does not look into; equal where their content is. Immutable. */
+/** An immutable byte array, compared by content, for payloads that the group coordinator treats as opaque. */
 public final class Bytes {
     public static final Bytes EMPTY = new Bytes(new byte[0]);
 
@@ -13,7 +13,7 @@ public final class Bytes {
         this.content = content;
     }
 
-    /** Copies them. */
+    /** Wraps a copy of the array. */
     public static Bytes of(byte[] content) {
         return content.length == 0 ? EMPTY : new Bytes(content.clone());
     }
@@ -22,7 +22,7 @@ public final class Bytes {
         return content.length;
     }
 
-    /** A copy. */
+    /** Returns a copy of the bytes. */
     public byte[] toArray() {
         return content.clone();
     }
@@ -37,7 +37,7 @@ public final class Bytes {
         return Arrays.hashCode(content);
     }
 
-    /** Hexadecimal. */
+    /** Returns the bytes in hexadecimal. */
     @Override
     public String toString() {
         return HexFormat.of().formatHex(content);

@@ -7,10 +7,10 @@ import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.Optional;
 
-/** The checks of a classic join that do not depend on the group, which may be of either kind. */
+/** Validates the parts of a classic JoinGroup request that do not depend on the group's state or kind. */
 public final class ClassicJoins {
     private static final int NAME_LENGTH_MAX = 249;
-    /** Protocols of members are compared with each other, one by one. */
+    /** Limited because the members' protocols are compared pairwise. */
     public static final int PROTOCOLS_MAX = 100;
 
     private ClassicJoins() {}
@@ -72,7 +72,7 @@ public final class ClassicJoins {
         return Optional.empty();
     }
 
-    /** Zero stands for the broker's own. */
+    /** Replaces each timeout of zero with the broker's default. */
     public static Timeouts resolved(Timeouts asked, GroupSettings settings) {
         return new Timeouts(
                 asked.sessionMs() == 0 ? settings.sessionMsDefault() : asked.sessionMs(),

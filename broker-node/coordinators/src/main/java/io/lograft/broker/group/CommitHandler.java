@@ -16,12 +16,15 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** Decides about a commit of offsets, for groups of both protocols. */
+/** Handles OffsetCommit and TxnOffsetCommit requests, for classic and consumer groups. */
 final class CommitHandler {
 
     private CommitHandler() {}
 
-    /** A plain commit. {@code group} is null for a group that has offsets only, or does not exist yet. */
+    /**
+     * Handles a non-transactional commit. {@code group} is null for a group that has offsets only, or does not exist
+     * yet.
+     */
     static GroupReply commit(CommitOffsets request, Group group, PendingOffsets pending, GroupContext context) {
         boolean isOutsider = isOutsider(request, group);
         if (isOutsider && group != null && !group.isEmpty()) {
@@ -46,8 +49,8 @@ final class CommitHandler {
     }
 
     /**
-     * A commit in a transaction. A member's generation fences a zombie as in a plain commit. But a producer need not
-     * name a member, as KafkaJS and Java before 2.5 cannot, and it cannot wait for a rebalance or for a newer epoch.
+     * Handles a transactional commit. The generation fences a zombie as in a plain commit. But a producer need not name
+     * a member (KafkaJS and Java before 2.5 cannot), and it cannot wait for a rebalance or a newer epoch.
      */
     static GroupReply commit(CommitInTransaction asked, Group group, TransactionMarkers markers, GroupContext context) {
         CommitOffsets request = asked.commit();
@@ -121,7 +124,10 @@ final class CommitHandler {
         return new GroupReply.Committed(results);
     }
 
-    /** After {@code assign()} librdkafka commits with a member id that never joined. */
+    /**
+     * Returns true for a commit by a non-member. After {@code assign()} librdkafka commits with a member id that never
+     * joined.
+     */
     private static boolean isOutsider(CommitOffsets request, Group group) {
         return request.member().isOutsider()
                 || (request.rules().areKafkas()

@@ -5,14 +5,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * How far a group got in a partition.
+ * A group's committed offset for one partition.
  *
  * @param offset of the next record to read. Kafka's clients commit a negative one to give up their position
- * @param leaderEpoch of the last record read, -1 where it is not known
- * @param metadata any text of the client
+ * @param leaderEpoch of the last record read, or -1 if unknown
+ * @param metadata any text from the client
  * @param retentionMs how long after the commit the offset may expire; 0 for {@code offsets.retention.minutes}
- * @param knownEpoch the partition's leader epoch as the coordinator knew it at the commit, -1 if that was not stored. It
- *     tells whether the offset is older than a restore of its topic
+ * @param knownEpoch the partition's leader epoch as the coordinator knew it at the commit, or -1 if not stored. It
+ *     shows whether the offset predates a restore of its topic
  */
 public record CommittedOffset(
         long offset, int leaderEpoch, String metadata, long committedAtMs, long retentionMs, int knownEpoch) {
@@ -24,7 +24,7 @@ public record CommittedOffset(
         this(offset, leaderEpoch, metadata, committedAtMs, 0);
     }
 
-    /** The same commit, but not beyond an end, and as if it had been made in this leader epoch. */
+    /** Returns a copy that is capped at this end offset, and counts as committed in this leader epoch. */
     CommittedOffset upTo(long endOffset, int epoch) {
         return offset > endOffset
                 ? new CommittedOffset(endOffset, -1, metadata, committedAtMs, retentionMs, epoch)

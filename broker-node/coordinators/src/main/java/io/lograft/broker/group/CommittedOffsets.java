@@ -22,7 +22,10 @@ final class CommittedOffsets {
     private final Map<String, SortedMap<PartitionId, Kept>> byGroup = new HashMap<>();
     private long offsetBytes;
 
-    /** {@code decidedMs} is monotonic, Long.MIN_VALUE for a commit that another coordinator decided. */
+    /**
+     * An offset with its monotonic commit time {@code decidedMs}, which is Long.MIN_VALUE if an earlier coordinator
+     * accepted it.
+     */
     record Kept(CommittedOffset committed, long decidedMs) {
         /** True if the commit was at these times or before, by both clocks. */
         boolean isOlderThan(long wallBoundMs, long boundMs) {
@@ -30,7 +33,7 @@ final class CommittedOffsets {
         }
     }
 
-    /** An estimate of the heap that they take. */
+    /** Returns the estimated heap size of all offsets. */
     long sizeBytes() {
         return offsetBytes + (long) GROUP_BYTES * byGroup.size();
     }
@@ -68,12 +71,12 @@ final class CommittedOffsets {
         return byGroup.containsKey(groupId);
     }
 
-    /** Ids of groups that have any, sorted. */
+    /** Returns the sorted ids of the groups that have offsets. */
     List<String> groups() {
         return byGroup.keySet().stream().sorted().toList();
     }
 
-    /** A copy. */
+    /** Returns a copy of the group's offsets. */
     SortedMap<PartitionId, CommittedOffset> of(String groupId) {
         SortedMap<PartitionId, CommittedOffset> copy = new TreeMap<>();
         kept(groupId).forEach((partition, kept) -> copy.put(partition, kept.committed()));
@@ -84,12 +87,12 @@ final class CommittedOffsets {
         return byGroup.getOrDefault(groupId, Collections.emptySortedMap());
     }
 
-    /** The records that remove all of a group. */
+    /** Returns tombstones for all offsets of a group. */
     List<GroupRecord> removal(String groupId) {
         return removal(groupId, (partition, kept) -> true);
     }
 
-    /** The records that remove the offsets of such partitions. */
+    /** Returns tombstones for the offsets of the matching partitions. */
     List<GroupRecord> removalOf(String groupId, Predicate<PartitionId> isTo) {
         return removal(groupId, (partition, kept) -> isTo.test(partition));
     }

@@ -17,17 +17,19 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The bytes that consumers of the classic protocol send as their metadata and get as their assignment. Metadata are a
- * version (int16), names of topics, the assignor's bytes and, from version 1 on, owned partitions. An assignment is a
- * version, partitions and the assignor's bytes.
+ * Reads and writes the subscriptions and assignments that classic consumers embed in JoinGroup and SyncGroup, like
+ * Kafka's {@code ConsumerProtocol}.
+ *
+ * <p>A subscription (the member's metadata) is a version (int16), topic names, the assignor's user data and, from
+ * version 1 on, owned partitions. An assignment is a version, partitions and user data.
  */
 public final class ConsumerBytes {
     /** The protocol type of the groups that use these bytes. */
     public static final String PROTOCOL_TYPE = "consumer";
 
-    /** A partition as these bytes name it. */
+    /** A partition, identified by its topic's name. */
     public record NamedPartition(String topic, int partition) {
-        /** Those of the partitions that exist. */
+        /** Resolves names to partition ids, and drops partitions that do not exist. */
         public static SortedSet<PartitionId> resolve(Collection<NamedPartition> named, TopicCatalog topics) {
             SortedSet<PartitionId> partitions = new TreeSet<>();
             for (NamedPartition each : named) {
@@ -40,9 +42,9 @@ public final class ConsumerBytes {
     }
 
     /**
-     * A member's metadata.
+     * A member's decoded subscription.
      *
-     * @param owned the partitions that it goes on reading while it joins
+     * @param owned the partitions that it keeps reading while it rejoins
      */
     public record Offer(Set<String> topics, Set<NamedPartition> owned) {}
 
@@ -51,7 +53,7 @@ public final class ConsumerBytes {
 
     private ConsumerBytes() {}
 
-    /** Empty where the bytes are something else, as those of Connect's workers are. */
+    /** Decodes the subscribed topics. Returns empty for bytes in another format, such as those of Connect's workers. */
     public static Optional<Set<String>> topics(Bytes metadata) {
         return read(metadata, fields -> {
             version(fields);
@@ -69,7 +71,7 @@ public final class ConsumerBytes {
         });
     }
 
-    /** A member that its leader gave nothing has no bytes. */
+    /** Decodes an assignment. Zero bytes mean that the group's leader assigned nothing. */
     public static Optional<Share> share(Bytes assignment) {
         if (assignment.size() == 0) {
             return Optional.of(new Share(Set.of(), false));
@@ -80,7 +82,7 @@ public final class ConsumerBytes {
         });
     }
 
-    /** False where the member was told to give a partition up, which gets a reader only when the member joins again. */
+    /** Returns false if the assignment revokes a partition, which then has no reader until the member rejoins. */
     public static boolean keepsAllItOwned(Bytes metadata, Bytes assignment) {
         return offer(metadata)
                 .flatMap(offer ->
@@ -88,7 +90,7 @@ public final class ConsumerBytes {
                 .orElse(false);
     }
 
-    /** An assignment of version 0, which every client reads, with those of the partitions that are of these topics. */
+    /** Encodes the partitions that belong to these topics as an assignment of version 0, which every client reads. */
     public static Bytes assignment(Collection<PartitionId> partitions, List<String> topicNames, TopicCatalog topics) {
         Map<TopicId, List<PartitionId>> byTopic =
                 partitions.stream().collect(Collectors.groupingBy(PartitionId::topic));

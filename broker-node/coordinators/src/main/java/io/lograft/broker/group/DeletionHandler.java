@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Decides whether a group, or some of its offsets, may be deleted. Owned by: the shard's loop. */
+/** Handles requests to delete a group, or some of its offsets. Owned by: the shard's loop. */
 final class DeletionHandler {
     private final Map<String, Group> groups;
     private final CommittedOffsets offsets;

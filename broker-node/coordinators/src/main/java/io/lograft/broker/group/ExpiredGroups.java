@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
- * The latest groups whose last offsets this coordinator removed for their age. The log cannot tell them from groups
- * that were deleted, so the next coordinator starts with none.
+ * Records the groups whose offsets expired most recently, so that an "unknown group" error can give the cause. The log
+ * does not distinguish them from deleted groups, so a new coordinator starts with none.
  *
  * <p>Owned by: the shard's loop.
  */

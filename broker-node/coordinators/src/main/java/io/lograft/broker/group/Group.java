@@ -6,36 +6,45 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A group of one kind: its members and their assignment, without its offsets, which are the shard's. Changes itself
- * only in {@code replay}; its decisions go through {@link GroupContext#append}, which replays.
+ * A classic, consumer or share group in the group coordinator: its members and their assignment. The shard holds its
+ * offsets. Durable state changes only in {@code replay}, which {@link GroupContext#append} calls.
  *
  * <p>Owned by: the shard's loop.
  */
 public interface Group {
     GroupKind kind();
 
-    /** Without members, so that the group may be deleted, be of the other kind, and lose its offsets in time. */
+    /**
+     * Returns true if the group has no members. It may then be deleted or change its kind, and its offsets expire in
+     * time.
+     */
     boolean isEmpty();
 
-    /** Since when it has no member, as its records say; only where {@link #isEmpty}. */
+    /** Returns the stored time at which the last member left. Valid only if {@link #isEmpty}. */
     long emptySinceMs();
 
-    /** Decides about a request of a member, which for a classic group is one of the classic protocol; every request is answered once, perhaps later. */
+    /**
+     * Handles a member's request; a classic group gets only those of the classic protocol. Every request gets one
+     * reply, perhaps later.
+     */
     void handle(long requestId, GroupRequest request, GroupContext context);
 
     /**
-     * The connection is gone by which this request came, if it is not answered yet. The member may have died, or may
-     * continue by another connection; the request is answered all the same.
+     * Called when the connection of a pending request closes. The member may have died or may reconnect; the request
+     * still gets its reply.
      */
     void abandoned(long requestId, GroupContext context);
 
-    /** Why this member may not commit now; empty: it may. Never called for {@link GroupRequest.MemberRef#OUTSIDER}. */
+    /**
+     * Returns why this member may not commit now, or empty if it may. Never called for
+     * {@link GroupRequest.MemberRef#OUTSIDER}.
+     */
     Optional<GroupReply.Refused> refusalToCommit(CommitOffsets request, GroupContext context);
 
-    /** The same for one of its partitions; the member as a whole may. */
+    /** Returns why a member that may otherwise commit may not do so for this partition, or empty if it may. */
     Optional<GroupReply.Refused> refusalToCommit(CommitOffsets request, GroupRequest.OffsetCommit offset);
 
-    /** False where no member has asked for this topic. */
+    /** Returns false if no member subscribes to this topic. */
     boolean mayRead(TopicId topic, TopicCatalog topics);
 
     /** The records that describe the group and its members as they are now; for a change of its protocol. */
@@ -44,19 +53,19 @@ public interface Group {
     /** Why every group of this kind would refuse this request to join, whatever its members. */
     Optional<GroupReply.Refused> refusalToJoin(GroupRequest request, GroupSettings settings);
 
-    /** A durable change of this group. */
+    /** Applies a durable change. */
     void replay(GroupRecord record);
 
-    /** All was replayed, and the coordinator begins to serve: members have a whole session to make contact. */
+    /** Called after replay, when the coordinator starts serving. Members get a full session timeout to make contact. */
     void loaded(GroupContext context);
 
-    /** Topics or partitions came or went. */
+    /** Called when topics or partitions were added or removed. */
     void topicsChanged(GroupContext context);
 
     /** When {@link #tick} is due; Long.MAX_VALUE for never. */
     long nextDeadlineMs();
 
-    /** Time has passed. */
+    /** Handles the deadlines that are due. */
     void tick(GroupContext context);
 
     GroupOverview describe();

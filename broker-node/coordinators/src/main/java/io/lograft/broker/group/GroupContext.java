@@ -3,12 +3,15 @@ package io.lograft.broker.group;
 import io.lograft.model.ErrorCode;
 import java.util.List;
 
-/** The services of its shard that a group uses while it decides. */
+/**
+ * Gives a group access to its coordinator shard while it handles an event: clocks, settings, topics, appends and
+ * replies.
+ */
 public interface GroupContext {
-    /** Monotonic, for deadlines. */
+    /** Returns the monotonic time, for deadlines. */
     long nowMs();
 
-    /** Wall clock, for records and people. */
+    /** Returns the wall-clock time, for records and messages. */
     long wallMs();
 
     GroupSettings settings();
@@ -21,11 +24,11 @@ public interface GroupContext {
     /** Answers a request, once all records appended so far are committed. */
     void reply(long requestId, GroupReply reply);
 
-    /** Refuses it. */
+    /** Replies to a request with an error. */
     default void refuse(long requestId, ErrorCode code, String message) {
         reply(requestId, new GroupReply.Refused(code, message));
     }
 
-    /** A random id for a member; the only chance here. */
+    /** Generates a member id. This is the groups' only source of randomness. */
     String newMemberId(String clientId);
 }

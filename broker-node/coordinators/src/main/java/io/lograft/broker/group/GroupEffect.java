@@ -2,7 +2,7 @@ package io.lograft.broker.group;
 
 import java.util.List;
 
-/** The actions that a shard asks for, in order. */
+/** An action that the pure group coordinator returns for its shell to carry out, in order. */
 public sealed interface GroupEffect {
 
     /** Append these records as one batch. The shard has replayed them already. */

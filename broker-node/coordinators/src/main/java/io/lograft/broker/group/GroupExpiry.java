@@ -18,7 +18,10 @@ final class GroupExpiry {
     private static final long EXPIRY_EVERY_MS = 60_000;
     /** After an outage every group looks abandoned, and the clocks have just started: readers get time to come back. */
     private static final long FIRST_EXPIRY_MS = 600_000;
-    /** When a record was decided that was read from the log: before anything that this coordinator remembers. */
+    /**
+     * The monotonic time of a record that was loaded from the log, which precedes everything that this coordinator
+     * decided.
+     */
     static final long BEFORE_LOADING = Long.MIN_VALUE;
 
     private final GroupSettings settings;
@@ -90,7 +93,8 @@ final class GroupExpiry {
                 context.append(removal(groupId));
             }
         }
-        // Last, as each record of a group, its removal too, takes it off the expired ones.
+        // This comes last, because any record of a group, including its removal, takes it off the list of expired
+        // groups.
         hadOffsets.stream()
                 .filter(groupId -> !offsets.hasAny(groupId))
                 .forEach(groupId -> expired.add(groupId, context.nowMs()));

@@ -1,13 +1,15 @@
 package io.lograft.broker.group;
 
-/** The protocol of a group, which decides whether a member or the coordinator assigns. */
+/** The protocol of a group, which determines whether a member or the coordinator assigns partitions. */
 public enum GroupKind {
-    /** One of the members. */
+    /** One of the members assigns partitions. */
     CLASSIC("classic"),
-    /** The coordinator. */
+    /** The coordinator assigns partitions (KIP-848). */
     CONSUMER("consumer"),
 
-    /** The coordinator, and a partition may have several members. Such a group is a queue, and has no offsets. */
+    /**
+     * The coordinator assigns, and several members may share a partition. Such a group is a queue, and has no offsets.
+     */
     SHARE("share");
 
     private final String word;
@@ -16,7 +18,7 @@ public enum GroupKind {
         this.word = word;
     }
 
-    /** As on the wire. */
+    /** Returns the name used on the wire. */
     @Override
     public String toString() {
         return word;

@@ -10,8 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides when a group with members changes its protocol. It becomes a consumer group when the first member of that
- * protocol joins, and a classic group again when the last one has gone. {@link ProtocolChange} has the records.
+ * Decides when a non-empty group migrates between the classic and the consumer (KIP-848) protocol. It is upgraded when
+ * the first member of the consumer protocol joins, and downgraded when the last one leaves. {@link ProtocolChange}
+ * builds the records.
  *
  * <p>Owned by: the shard's loop.
  */
@@ -29,8 +30,8 @@ final class GroupMigration {
     }
 
     /**
-     * For a request of the other protocol than that of its group, which has members. Unless the request is refused, the
-     * group is a consumer group afterwards, which serves both protocols.
+     * Admits or refuses a request whose protocol differs from that of its non-empty group. If it is admitted, the group
+     * is a consumer group afterwards, which serves both protocols.
      */
     Optional<Refused> admit(GroupRequest request, GroupContext context) {
         Group group = groups.get(request.groupId());

@@ -3,7 +3,10 @@ package io.lograft.broker.group;
 import io.lograft.model.PartitionId;
 import java.util.List;
 
-/** The state and members of a group; both kinds use the words of the wire. */
+/**
+ * Describes a group's state and members, for requests that describe or list groups. States have the names used on the
+ * wire.
+ */
 public record GroupOverview(
         String groupId,
         GroupKind kind,
@@ -18,7 +21,7 @@ public record GroupOverview(
         pending = List.copyOf(pending);
     }
 
-    /** Without pending offsets. */
+    /** Creates an overview without pending offsets. */
     public GroupOverview(
             String groupId,
             GroupKind kind,
@@ -50,7 +53,10 @@ public record GroupOverview(
         return state.equals("Stable");
     }
 
-    /** Whether it never had a member: offsets were committed for it by readers that are given their partitions. */
+    /**
+     * Returns true if the group never had a member, and only holds offsets of consumers with manually assigned
+     * partitions.
+     */
     public boolean hasOnlyOffsets() {
         return kind == GroupKind.CONSUMER && generation == 0 && members.isEmpty();
     }

@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** A durable change of the groups of a shard. A later record with the same key replaces the earlier one. */
+/**
+ * A durable change to a group or its offsets, stored in {@code __consumer_offsets}. A later record with the same key
+ * replaces the earlier one.
+ */
 public sealed interface GroupRecord {
     String groupId();
 
@@ -18,7 +21,7 @@ public sealed interface GroupRecord {
     /** The group epoch of a group whose members are assigned by the coordinator. */
     record ConsumerGroup(String groupId, int epoch, long writtenAtMs) implements GroupRecord {}
 
-    /** A member of such a group, as it is now; empty: it is a member no more. */
+    /** The current state of a consumer group's member; empty removes the member. */
     record ConsumerMember(String groupId, String memberId, Optional<ConsumerMemberState> state)
             implements GroupRecord {}
 
@@ -63,9 +66,7 @@ public sealed interface GroupRecord {
         }
     }
 
-    /**
-     * The group itself is no more, if it is of that kind; its members and offsets are removed by records of their own.
-     */
+    /** Removes the group if it is of this kind. Separate records remove its members and offsets. */
     record GroupRemoved(String groupId, GroupKind kind) implements GroupRecord {}
 
     /**

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 
-/** The answer to a request, sent once all records appended before are committed. */
+/** The group coordinator's response to a {@link GroupRequest}. It is sent once all earlier records are committed. */
 public sealed interface GroupReply {
 
     /** Refused; nothing changed. */
@@ -22,13 +22,13 @@ public sealed interface GroupReply {
             this(new Failure(code, message));
         }
 
-        /** For a new member of a group that has no room. */
+        /** Returns the error for a new member of a full group. */
         public static Refused groupFull(String groupId, int membersMax) {
             return new Refused(ErrorCode.BUSY, "group '" + groupId + "' is full: group.max.size is " + membersMax)
                     .because(RefusalReason.GROUP_FULL);
         }
 
-        /** For a request about a share group whose name a consumer group has. */
+        /** Returns the error for a share group request that names a consumer group. */
         public static Refused noShareGroup(String groupId) {
             return new Refused(
                     ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
@@ -41,12 +41,12 @@ public sealed interface GroupReply {
         }
     }
 
-    /** To Heartbeat, Leave, Delete, EndTransaction, and to a ConsumerHeartbeat that leaves. */
+    /** The response to Heartbeat, Leave, Delete, EndTransaction, and to a ConsumerHeartbeat that leaves. */
     record Done() implements GroupReply {
         public static final Done INSTANCE = new Done();
     }
 
-    /** To Join. Members only for the leader. */
+    /** The response to Join. Only the group's leader gets the list of members. */
     record Joined(
             int generationId,
             String protocolName,
@@ -60,20 +60,20 @@ public sealed interface GroupReply {
         }
     }
 
-    /** A member as the leader hears of it. */
+    /** A member in the join response to the group's leader. */
     record JoinedMember(String memberId, String instanceId, Bytes metadata) {}
 
-    /** To Sync. */
+    /** The response to Sync. */
     record Synced(Bytes assignment) implements GroupReply {}
 
-    /** To ConsumerHeartbeat and ShareHeartbeat: the partitions that the member may read now. */
+    /** The response to ConsumerHeartbeat and ShareHeartbeat: the partitions that the member may read now. */
     record Assigned(int memberEpoch, Set<PartitionId> assignment, int heartbeatIntervalMs) implements GroupReply {
         public Assigned {
             assignment = Set.copyOf(assignment);
         }
     }
 
-    /** To CommitOffsets, CommitInTransaction and DeleteOffsets, in the order of the request. */
+    /** The response to CommitOffsets, CommitInTransaction and DeleteOffsets, with results in request order. */
     record Committed(List<CommitResult> results) implements GroupReply {
         public Committed {
             results = List.copyOf(results);
@@ -88,10 +88,10 @@ public sealed interface GroupReply {
     }
 
     /**
-     * To FetchOffsets and FetchStableOffsets.
+     * The response to FetchOffsets and FetchStableOffsets.
      *
-     * @param unstable the partitions for which FetchStableOffsets is refused, because a transaction has an offset
-     *     pending; the caller asks again
+     * @param unstable the partitions for which FetchStableOffsets is refused because a transaction has an offset
+     *     pending; the caller retries
      */
     record Offsets(SortedMap<PartitionId, CommittedOffset> offsets, Set<PartitionId> unstable) implements GroupReply {
         public Offsets {
@@ -103,6 +103,6 @@ public sealed interface GroupReply {
         }
     }
 
-    /** To Describe. */
+    /** The response to Describe. */
     record Described(GroupOverview description) implements GroupReply {}
 }

@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The requests of members and tools to a group. One handler decides about each. */
+/** A request to the group coordinator from a member or an admin tool, independent of the wire protocol. */
 public sealed interface GroupRequest {
     String groupId();
 
     /**
-     * The classic protocol: join, or join again.
+     * JoinGroup of the classic protocol.
      *
-     * @param promisedId the id that a new member was told beforehand; empty where the coordinator makes one
+     * @param promisedId the id that a new member was given beforehand; empty if the coordinator generates one
      */
     record Join(
             String groupId,
@@ -38,7 +38,7 @@ public sealed interface GroupRequest {
         }
     }
 
-    /** A way to assign that a member of the classic protocol offers; in the order of its preference. */
+    /** An assignment strategy that a classic member supports. Members list them in order of preference. */
     record Protocol(String name, Bytes metadata) {
         /** The first protocol of the first offer that all offers have. */
         public static Optional<String> firstInCommon(List<List<Protocol>> offers) {
@@ -58,7 +58,10 @@ public sealed interface GroupRequest {
         }
     }
 
-    /** The classic protocol: ask for the assignment, and as the leader bring those of all. */
+    /**
+     * SyncGroup of the classic protocol: requests the member's assignment. The leader's request carries all
+     * assignments.
+     */
     record Sync(String groupId, MemberRef member, List<Assignment> assignments) implements GroupRequest {
         public Sync {
             assignments = List.copyOf(assignments);
@@ -68,21 +71,20 @@ public sealed interface GroupRequest {
     /** The assignment that the leader of a classic group gives to a member. */
     record Assignment(String memberId, Bytes assignment) {}
 
-    /** The classic protocol: still there. */
+    /** Heartbeat of the classic protocol. */
     record Heartbeat(String groupId, MemberRef member) implements GroupRequest {}
 
-    /** The classic protocol: going; the generation is not looked at. */
+    /** LeaveGroup of the classic protocol. The generation is ignored. */
     record Leave(String groupId, MemberRef member) implements GroupRequest {}
 
     /**
-     * The protocol in which the coordinator assigns.
+     * ConsumerGroupHeartbeat of KIP-848, where the coordinator assigns partitions.
      *
      * @param memberEpoch {@link #JOINING}, {@link #LEAVING}, {@link #LEAVING_FOR_A_WHILE}, or the epoch of the last
-     *     answer
+     *     response
      * @param owned the partitions that the member has not given up
-     * @param maxWaitMs how long the answer may take while there is nothing new
-     * @param unchanged the fields that the member left out, as they are the same as before; the values here do not
-     *     count for these
+     * @param maxWaitMs how long the response may be held while nothing changes
+     * @param unchanged the fields that the member omitted as unchanged; their values here are ignored
      */
     record ConsumerHeartbeat(
             String groupId,
@@ -126,7 +128,7 @@ public sealed interface GroupRequest {
         }
     }
 
-    /** How far the member got; from outside the group with {@link MemberRef#OUTSIDER}. */
+    /** Commits offsets. A client that is not a member passes {@link MemberRef#OUTSIDER}. */
     record CommitOffsets(String groupId, MemberRef member, List<OffsetCommit> offsets, CommitRules rules)
             implements GroupRequest {
         public CommitOffsets {
@@ -139,10 +141,11 @@ public sealed interface GroupRequest {
     }
 
     /**
-     * The rules by which a commit is judged.
+     * The rules by which an offset commit is validated.
      *
-     * @param areKafkas true to accept what Kafka's clients rely on, and the native API refuses: a negative offset, ids
-     *     that come with a negative generation to an empty group, and any partition from a member with its current epoch
+     * @param areKafkas true to accept what Kafka's clients rely on and the native API refuses: a negative offset, ids
+     *     that come with a negative generation to an empty group, and any partition from a member with its current
+     *     epoch
      * @param retentionMs how long the offsets are kept; 0 for {@code offsets.retention.minutes}
      */
     record CommitRules(boolean areKafkas, long retentionMs) {
@@ -153,7 +156,7 @@ public sealed interface GroupRequest {
         }
     }
 
-    /** How far it got in one partition. */
+    /** The offset to commit for one partition. */
     record OffsetCommit(PartitionId partition, long offset, int leaderEpoch, String metadata) {}
 
     /**
@@ -193,7 +196,7 @@ public sealed interface GroupRequest {
         }
     }
 
-    /** Forget the group's offsets for these partitions; refused for topics that its members read. */
+    /** Deletes the group's offsets for these partitions; refused for topics that its members read. */
     record DeleteOffsets(String groupId, List<PartitionId> partitions) implements GroupRequest {
         public DeleteOffsets {
             partitions = List.copyOf(partitions);
@@ -229,7 +232,7 @@ public sealed interface GroupRequest {
     /** The settings of a share group, which may change while it runs. */
     record ShareLimits(int sessionMs, int heartbeatMs, int membersMax) {}
 
-    /** An operator's step. It is answered with the group's description, and a deletion with {@code Done}. */
+    /** An admin operation on a share group. The response is the group's description, or {@code Done} for a deletion. */
     record ChangeShareGroup(String groupId, Step step) implements ToShareGroup {
         public enum Step {
             /** Creates the group if it is missing. */
@@ -242,7 +245,9 @@ public sealed interface GroupRequest {
         }
     }
 
-    /** A member as it names itself: {@code generation} is the generation or member epoch that it knows. */
+    /**
+     * The ids that a member sends with a request; {@code generation} is the generation or member epoch that it knows.
+     */
     record MemberRef(String memberId, String instanceId, int generation) {
         public static final MemberRef OUTSIDER = new MemberRef("", "", -1);
 

@@ -1,18 +1,19 @@
 package io.lograft.broker.group;
 
 /**
- * Limits and times of groups.
+ * The group coordinator's limits and timeouts.
  *
- * @param sessionMsMin a shorter session timeout is refused
- * @param sessionMsMax a longer one is refused
- * @param sessionMsDefault of members of the native API that name none
- * @param rebalanceMsDefault of members that name none
+ * @param sessionMsMin the shortest session timeout allowed
+ * @param sessionMsMax the longest session timeout allowed
+ * @param sessionMsDefault for members of the native API that specify none
+ * @param rebalanceMsDefault for members that specify none
  * @param initialDelayMs how long the first rebalance of an empty classic group waits for further members
- * @param membersMax of a group
- * @param offsetMetadataBytesMax of the text that comes with an offset
+ * @param membersMax the largest size of a group
+ * @param offsetMetadataBytesMax limits the text that comes with an offset
  * @param offsetsRetentionMs offsets that no member reads are removed after this time
- * @param generationBytesMax of the subscriptions and assignments of a classic group, which are one record
- * @param consumerSessionMs of Kafka's clients that use the consumer protocol, which cannot name one
+ * @param generationBytesMax limits the subscriptions and assignments of a classic group, which are one record
+ * @param consumerSessionMs the session timeout of Kafka's clients that use the consumer protocol, which cannot specify
+ *     one
  * @param consumerHeartbeatMs how often these clients send a heartbeat
  * @param migration in which directions a group with members may change its protocol
  */
@@ -34,7 +35,7 @@ public record GroupSettings(
     private static final int CONSUMER_SESSION_MS = 45_000;
     private static final int CONSUMER_HEARTBEAT_MS = 3_000;
 
-    /** As of a broker without configuration. */
+    /** The settings of an unconfigured broker. */
     public static final GroupSettings DEFAULT =
             new GroupSettings(1_000, 1_800_000, 10_000, 60_000, 50, 1_000, 4_096, 7L * 24 * 3_600_000);
 
@@ -43,7 +44,7 @@ public record GroupSettings(
         consumerSessionMs = Math.clamp(consumerSessionMs, sessionMsMin, sessionMsMax);
     }
 
-    /** With the defaults for the other settings. */
+    /** Uses the defaults for the other settings. */
     public GroupSettings(
             int sessionMsMin,
             int sessionMsMax,

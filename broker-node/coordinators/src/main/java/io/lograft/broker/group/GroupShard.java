@@ -24,16 +24,19 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * All groups of one partition of {@code __consumer_offsets}, at its leader. First every record of the partition is
- * {@linkplain #replay replayed}, then {@link #loaded} is called once, and from then on requests are decided. A decision
- * counts at once; the shell answers only when it is committed, and throws the shard away where it cannot be.
+ * The group coordinator's pure state machine for all groups of one partition of {@code __consumer_offsets}, like
+ * Kafka's {@code GroupCoordinatorShard}.
+ *
+ * <p>Every record of the partition is {@linkplain #replay replayed}, {@link #loaded} is called once, and then requests
+ * are handled. A decision changes the state at once. The shell responds only when its records are committed, and
+ * discards the shard if they cannot be.
  *
  * <p>Owned by: the shard's loop.
  */
 public final class GroupShard {
     private static final int GROUP_ID_LENGTH_MAX = 249;
     private static final int GROUP_BYTES = 1_000;
-    /** A tick walks over all groups, so a large shard pauses a millisecond for so many before the next one. */
+    /** A tick visits all groups, so the next tick is delayed by one millisecond for every this many groups. */
     private static final int GROUPS_PER_PAUSE_MS = 100;
 
     private final GroupSettings settings;
@@ -54,7 +57,7 @@ public final class GroupShard {
     private TopicCatalog topics;
     private long pausedUntilMs = Long.MIN_VALUE;
 
-    /** Makes groups of any kind, without members. */
+    /** Creates empty groups of any kind. */
     public interface GroupFactory {
         Group create(String groupId, GroupKind kind);
     }
@@ -73,7 +76,7 @@ public final class GroupShard {
         this.deletions = new DeletionHandler(byId, offsets, pending, outputs, expiry, views);
     }
 
-    /** Takes over a record of the partition. */
+    /** Applies a record that was loaded from the partition. */
     public void replay(GroupRecord record) {
         replay(record, GroupExpiry.BEFORE_LOADING);
     }
@@ -109,7 +112,7 @@ public final class GroupShard {
         return known;
     }
 
-    /** All was replayed. */
+    /** Starts serving, after all records have been replayed. */
     public void loaded(Clocks now, List<GroupEffect> effects) {
         Turn turn = new Turn(now, effects);
         for (String groupId : List.copyOf(groups.keySet())) {
@@ -121,7 +124,7 @@ public final class GroupShard {
         markers.start(now.nowMs());
     }
 
-    /** Why this is no group id, if it is none. */
+    /** Returns an error if the group id is invalid. */
     public static Optional<GroupReply.Refused> checkId(String groupId) {
         return groupId.isEmpty() || groupId.length() > GROUP_ID_LENGTH_MAX
                 ? Optional.of(new GroupReply.Refused(
@@ -152,7 +155,7 @@ public final class GroupShard {
         return views.exists(request.groupId()) ? GroupGrowth.MEMBER_OR_OFFSET : GroupGrowth.NEW_GROUP;
     }
 
-    /** Decides about a request. */
+    /** Handles a request, and adds the resulting appends and replies to {@code effects}. */
     public void handle(long requestId, GroupRequest request, Clocks now, List<GroupEffect> effects) {
         Turn turn = new Turn(now, effects);
         Optional<GroupReply.Refused> badId = checkId(request.groupId());
@@ -208,7 +211,10 @@ public final class GroupShard {
         return group != null && group.kind() == GroupKind.SHARE;
     }
 
-    /** A plain deletion is among these, because it would leave the queue's state behind. */
+    /**
+     * Returns true for requests that a share group refuses. A plain deletion is one, because it would leave the queue's
+     * state behind.
+     */
     private static boolean isForConsumerGroups(GroupRequest request) {
         return !(request instanceof GroupRequest.ToShareGroup
                 || request instanceof Describe
@@ -319,7 +325,7 @@ public final class GroupShard {
         }
     }
 
-    /** Topics or partitions came or went. */
+    /** Updates groups and offsets after topics or partitions were added or removed. */
     public void topicsChanged(TopicCatalog now, Clocks clocks, List<GroupEffect> effects) {
         topics = now;
         Turn turn = new Turn(clocks, effects);
@@ -360,7 +366,7 @@ public final class GroupShard {
         return dueMs;
     }
 
-    /** Time has passed: members and offsets may have expired. */
+    /** Handles due deadlines, such as the expiry of members and offsets. */
     public void tick(Clocks now, List<GroupEffect> effects) {
         Turn turn = new Turn(now, effects);
         for (String groupId : List.copyOf(groups.keySet())) {
@@ -383,20 +389,20 @@ public final class GroupShard {
         return views.list();
     }
 
-    /** The consumer groups among them, with their positions. */
+    /** Returns the committed offsets of all groups except share groups. */
     public Collection<GroupStanding> standings() {
         return views.standings(topics);
     }
 
-    /** The same for a backup. */
+    /** Returns the groups' offsets for a backup, including those of deleted topics that can be restored in full. */
     public Collection<GroupStanding> standingsToSave() {
         return views.standingsToSave(topics);
     }
 
     /**
-     * The time of one call: monotonic for deadlines, and as the wall clock has it.
+     * The monotonic time and the wall-clock time of one call.
      *
-     * @param isWallSound false while the latter may be wrong, so that nothing is forgotten for its age
+     * @param isWallSound false while the wall clock is unreliable, so that nothing may expire
      */
     public record Clocks(long nowMs, long wallMs, boolean isWallSound) {}
 

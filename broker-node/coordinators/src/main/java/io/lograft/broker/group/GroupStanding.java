@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * How many members a group has, and how far it has committed.
+ * A summary of a consumer group's committed offsets and member count.
  *
  * @param outputs the topics that its transactions write to
  * @param pending the transactions that have sent it offsets, and whose outcome it does not know yet

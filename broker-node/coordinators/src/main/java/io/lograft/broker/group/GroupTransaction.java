@@ -1,10 +1,10 @@
 package io.lograft.broker.group;
 
 /**
- * A transaction, as a group knows it.
+ * Identifies the transaction in which a group's offsets are committed.
  *
- * @param producerEpoch for people and for the question to the transaction's coordinator. Groups do not compare it,
+ * @param producerEpoch only for display and for queries to the transaction coordinator. Groups do not compare it,
  *     because a marker may carry the next epoch
- * @param number given by the transaction's coordinator; it rises with each transaction of a producer id
+ * @param number assigned by the transaction coordinator; it rises with each transaction of a producer id
  */
 public record GroupTransaction(long producerId, int producerEpoch, int number) {}

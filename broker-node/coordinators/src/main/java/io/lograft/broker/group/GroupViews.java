@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Shows the groups of a shard and their offsets, and changes nothing. Owned by: the shard's loop. */
+/** Serves read-only queries about the groups and offsets of a group coordinator shard. Owned by: the shard's loop. */
 final class GroupViews {
     private final Map<String, Group> groups;
     private final CommittedOffsets offsets;
@@ -36,7 +36,7 @@ final class GroupViews {
         return pending.hasAny(groupId) ? overview.with(pending.describe(groupId)) : overview;
     }
 
-    /** Without the offsets that are kept only for the restore of a deleted topic. */
+    /** Returns the group's offsets, except those that are kept only for the restore of a deleted topic. */
     SortedMap<PartitionId, CommittedOffset> shownOffsets(String groupId, TopicCatalog topics) {
         SortedMap<PartitionId, CommittedOffset> shown = offsets.of(groupId);
         shown.keySet().removeIf(partition -> topics.restorableEnd(partition).isPresent());
@@ -63,7 +63,10 @@ final class GroupViews {
         return standings(groupId -> shownOffsets(groupId, topics));
     }
 
-    /** With the offsets of a deleted topic that has lost nothing, because it may be restored before the next backup. */
+    /**
+     * Returns the offsets to back up. They include those of a deleted topic that has lost nothing, because it may be
+     * restored before the next backup.
+     */
     Collection<GroupStanding> standingsToSave(TopicCatalog topics) {
         return standings(groupId -> {
             SortedMap<PartitionId, CommittedOffset> saved = offsets.of(groupId);

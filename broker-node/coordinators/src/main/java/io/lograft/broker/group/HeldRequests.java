@@ -9,9 +9,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Requests that wait briefly for pending offsets. A producer's commit returns before its markers are written, so
- * without the wait a client could fail to see, or to delete, what it has just committed. A request waits only for the
- * offsets that were pending when it came, so that a busy producer does not hold it up.
+ * Briefly delays requests that fetch or delete a group's offsets while transactional offsets are pending. A producer's
+ * commit returns before its markers are written, so a client could otherwise fail to see, or to delete, what it has
+ * just committed. A request waits only for the offsets that were pending when it arrived, so a busy producer cannot
+ * starve it.
  *
  * <p>Owned by: the shard's loop.
  */

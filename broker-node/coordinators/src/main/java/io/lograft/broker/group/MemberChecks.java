@@ -5,7 +5,10 @@ import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.Optional;
 
-/** Limits the ids and topics that a member's heartbeat brings into the groups' log. */
+/**
+ * Validates the size of the ids and topic names in a group member's heartbeat, before they are written to
+ * {@code __consumer_offsets}.
+ */
 public final class MemberChecks {
     public static final int TOPICS_MAX = 10_000;
     public static final int TOPIC_CHARACTERS_MAX = 200_000;

@@ -1,10 +1,10 @@
 package io.lograft.broker.group;
 
 /**
- * The ids and the host of a member.
+ * The ids and the host of a group member.
  *
  * @param instanceId empty for a dynamic member
- * @param clientId a name for people
+ * @param clientId the client's name, for display
  * @param clientHost where it connects from
  */
 public record MemberIdentity(String memberId, String instanceId, String clientId, String clientHost) {

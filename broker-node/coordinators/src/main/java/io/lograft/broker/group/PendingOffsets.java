@@ -50,7 +50,7 @@ final class PendingOffsets {
         }
     }
 
-    /** Ids of the groups that have any, sorted. */
+    /** Returns the sorted ids of the groups that have pending offsets. */
     Set<String> groups() {
         return Collections.unmodifiableSet(byGroup.keySet());
     }
@@ -59,7 +59,7 @@ final class PendingOffsets {
         return byGroup.containsKey(groupId);
     }
 
-    /** Those of a group, oldest first. */
+    /** Returns a group's pending offsets, oldest first. */
     Stream<Entry> of(String groupId) {
         return byGroup.getOrDefault(groupId, Map.of()).values().stream();
     }

@@ -16,8 +16,9 @@ import java.util.SortedSet;
 import java.util.stream.Stream;
 
 /**
- * Translates the records of a group with members into those of a group of the other kind. Every member keeps its
- * partitions and the generation that it knows, so no member notices the change. The records are appended as one batch.
+ * Builds the records that convert a non-empty group from the classic to the consumer protocol, or back. Every member
+ * keeps its partitions and the generation that it knows, so none notices the change. The records are appended as one
+ * batch.
  */
 final class ProtocolChange {
     /** These assignors send bytes of their own along, but work without them. */
@@ -40,7 +41,7 @@ final class ProtocolChange {
 
     private ProtocolChange() {}
 
-    /** From the generation of a stable classic group. */
+    /** Converts the generation of a stable classic group into the records of a consumer group. */
     static Upgrade upgrade(GroupRecord.ClassicGroup group, GroupContext context) {
         ClassicGeneration generation = group.generation();
         Optional<String> obstacle = obstacle(generation);
@@ -127,8 +128,9 @@ final class ProtocolChange {
     }
 
     /**
-     * From the snapshot of a consumer group. Empty while a member uses the consumer protocol, or if the generation would
-     * be too large; the consumer group goes on serving its classic members then.
+     * Converts the snapshot of a consumer group into the records of a classic group. Returns empty while a member uses
+     * the consumer protocol, or if the generation would be too large; the consumer group then keeps serving its classic
+     * members.
      */
     static Optional<List<GroupRecord>> downgrade(List<GroupRecord> snapshot, GroupContext context) {
         GroupRecord.ConsumerGroup group = (GroupRecord.ConsumerGroup) snapshot.getFirst();

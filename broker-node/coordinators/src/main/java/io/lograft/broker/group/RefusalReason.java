@@ -1,6 +1,9 @@
 package io.lograft.broker.group;
 
-/** Tells apart refusals that share an error code in the native API, but have different codes in Kafka's protocol. */
+/**
+ * Distinguishes group coordinator errors that share a code in the native API, but have different codes in Kafka's
+ * protocol.
+ */
 public enum RefusalReason {
     /** The group has {@code group.max.size} members. */
     GROUP_FULL,

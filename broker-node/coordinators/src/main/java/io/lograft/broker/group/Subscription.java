@@ -3,12 +3,12 @@ package io.lograft.broker.group;
 import java.util.List;
 
 /**
- * The topics that a member wants to read.
+ * The topics that a group member subscribes to.
  *
- * @param assignor how it wants partitions to be spread; empty: no wish
- * @param topics names of topics, sorted and without repetition
+ * @param assignor the preferred server-side assignor; empty for no preference
+ * @param topics topic names, sorted and distinct
  * @param pattern empty, or a regular expression (RE2) for whole names
- * @param reader the user whose rights limit the pattern's matches; empty for no limit
+ * @param reader the principal whose ACLs limit the pattern's matches; empty for no limit
  */
 public record Subscription(String assignor, List<String> topics, String pattern, String reader) {
     public static final Subscription NONE = new Subscription("", List.of(), "");

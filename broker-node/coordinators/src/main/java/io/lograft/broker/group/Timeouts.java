@@ -1,9 +1,9 @@
 package io.lograft.broker.group;
 
 /**
- * How long a member may be silent.
+ * A group member's session timeout and rebalance timeout.
  *
- * @param sessionMs a member without a heartbeat for this long is taken for dead
+ * @param sessionMs a member without a heartbeat for this long is considered dead
  * @param rebalanceMs how long it may take to join a rebalance, or to give up partitions
  */
 public record Timeouts(int sessionMs, int rebalanceMs) {

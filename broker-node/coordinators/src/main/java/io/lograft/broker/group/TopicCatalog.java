@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** The topics of the cluster, as the metadata have them now. Immutable. */
+/** The group coordinator's immutable view of the cluster's topic metadata. */
 public interface TopicCatalog {
     /** Names of all topics that users may subscribe to, sorted; internal ones are not among them. */
     List<String> names();
@@ -61,6 +61,5 @@ public interface TopicCatalog {
         return Long.MAX_VALUE;
     }
 
-    /** A topic. */
     record Topic(TopicId id, String name, int partitionCount) {}
 }

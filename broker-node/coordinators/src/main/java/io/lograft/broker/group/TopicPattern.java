@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * A pattern for names of topics. RE2 never takes more time than the text times the pattern, but counted repeats make
- * the pattern long: {@code ((x{1000}){1000}){1000}} would be a thousand million steps. So its length with all repeats
- * written out is bounded, before it is compiled.
+ * Validates and matches the regular expression of a pattern subscription. RE2 runs in time proportional to text length
+ * times pattern length, but counted repeats inflate the pattern: {@code ((x{1000}){1000}){1000}} would take a billion
+ * steps. So the expanded length is limited before the pattern is compiled.
  */
 public final class TopicPattern {
     private static final int LENGTH_MAX = 1_000;
@@ -37,12 +37,12 @@ public final class TopicPattern {
         }
     }
 
-    /** Names of topics that match as a whole; the pattern has no mistake. */
+    /** Returns the topic names that match in full. The pattern must be valid. */
     public static List<String> matches(String pattern, TopicCatalog catalog) {
         return catalog.names().stream().filter(matcher(pattern)).toList();
     }
 
-    /** Tests whether a name matches as a whole; the pattern has no mistake. */
+    /** Returns a predicate for names that match in full. The pattern must be valid. */
     public static Predicate<String> matcher(String pattern) {
         return Pattern.compile(pattern)::matches;
     }

@@ -13,15 +13,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Ends the pending offsets of a shard. Remembers the last marker of each producer in each group for a while, so that
- * offsets that arrive behind their marker are refused. Offsets that still stay pending for long, because they came even
- * later or their marker was lost, are resolved with their transaction's coordinator.
+ * Applies transaction markers in the group coordinator, by committing or dropping pending offsets. It keeps each
+ * producer's last marker per group for a while, to refuse offsets that arrive after their marker. If offsets stay
+ * pending for long, because they came even later or their marker was lost, the transaction coordinator is queried for
+ * the outcome.
  *
  * <p>Owned by: the shard's loop.
  */
 final class TransactionMarkers {
     private static final long RESOLVE_AFTER_MS = 10_000;
-    /** Far longer than a request is under way. It is limited because some frameworks use each producer id once. */
+    /** Far longer than a request is in flight. It is limited because some frameworks use each producer id once. */
     private static final long REMEMBERED_MS = 900_000;
 
     private final PendingOffsets pending;
@@ -101,7 +102,7 @@ final class TransactionMarkers {
         return ended.isEmpty() && pending.groups().isEmpty() ? Long.MAX_VALUE : lastCheckMs + RESOLVE_AFTER_MS;
     }
 
-    /** Forgets old markers, and returns the questions about offsets that have been pending for too long. */
+    /** Drops old markers, and returns a query for each transaction whose offsets have been pending for too long. */
     List<GroupEffect.Resolve> tick(GroupContext context) {
         long nowMs = context.nowMs();
         if (nowMs < dueMs()) {

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The records that a worker got from one partition, or why the partition cannot be served.
+ * The result of a queue worker's acquire request for one partition: the leased records, or an error.
  *
  * @param batches whole batches as they are stored, one in each buffer, in order. They may hold records that are not
  *     leased. Their bytes must not be changed

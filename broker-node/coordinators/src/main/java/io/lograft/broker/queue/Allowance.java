@@ -1,9 +1,9 @@
 package io.lograft.broker.queue;
 
 /**
- * How much one partition may give in answer to a {@link Demand}.
+ * Limits how many records and bytes one queue partition may lease for a {@link Demand}.
  *
- * @param isFirst true if the answer is still empty, so that a batch above {@code bytesMax} may go into it
+ * @param isFirst true if the response is still empty, so that a batch above {@code bytesMax} may go into it
  * @param rivalCount how many other workers wait, for whom some of the free keys are left
  */
 public record Allowance(

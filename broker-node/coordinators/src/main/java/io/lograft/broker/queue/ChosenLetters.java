@@ -4,8 +4,8 @@ import io.lograft.model.PartitionId;
 import java.util.List;
 
 /**
- * Letters that a user has chosen for a redrive, from one partition of dead letters.
+ * The dead letters that a user has selected for a redrive, from one partition of the dead-letter topic.
  *
- * @param oldestOffset that partition has no letter of the queue before this offset any more
+ * @param oldestOffset that partition no longer has dead letters of the queue before this offset
  */
 public record ChosenLetters(PartitionId from, List<Letter> letters, long oldestOffset) {}

@@ -4,9 +4,9 @@ import io.lograft.record.DecodedRecord;
 import java.util.Optional;
 
 /**
- * A dead record on its way to the dead-letter topic.
+ * A queue's failed record that is to be written to the dead-letter topic.
  *
- * @param sequence the same in each attempt to write it, also of a later leader, so that the topic takes it once
+ * @param sequence stays the same across retries and leader changes, so that the topic deduplicates the write
  * @param epoch the leader epoch of the record's batch
  * @param content empty if the record cannot be decoded
  */

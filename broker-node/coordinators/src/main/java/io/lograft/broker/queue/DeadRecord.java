@@ -7,21 +7,21 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * A record that a redrive asks for.
+ * Identifies the original record of a dead letter, so that a redrive can offer it to the workers again.
  *
  * @param evidence empty if a client has named only the offset, as the SDK of 0.3.0 does
  */
 public record DeadRecord(long offset, Optional<Evidence> evidence) {
     /**
-     * The partition that is asked.
+     * The source partition that performs the redrive.
      *
      * @param writerId the producer id of the dead letters that it writes
      */
     public record Origin(TopicId topic, long writerId) {}
 
     /**
-     * What a letter knows of its record. Another record can have the same offset if the topic was recreated, or has lost
-     * its tail.
+     * What a dead letter stores to identify its original record. The offset is not enough if the topic was recreated or
+     * has lost its tail.
      *
      * @param topicId empty in a letter of 0.3.0
      * @param epoch of the record's batch; -1 in a letter of 0.3.0

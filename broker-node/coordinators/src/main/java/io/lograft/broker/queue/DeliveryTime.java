@@ -7,9 +7,9 @@ import java.time.OffsetDateTime;
 import java.util.regex.Pattern;
 
 /**
- * Reads the value of the header {@code lograft-deliver-at}. A number has the unit in which it is a date from 2001 to 2286,
- * and is otherwise milliseconds. Leaders of different versions must agree on what is a time, so a new form needs a new
- * {@link ScanRules rule}. Pure.
+ * Parses the header {@code lograft-deliver-at}, which delays a queue's record. A number's unit is the one that makes it
+ * a date from 2001 to 2286, and otherwise milliseconds. Leaders of different versions must parse alike, so a new format
+ * needs a new {@link ScanRules rule}. Pure.
  *
  * @param dueMs since the Unix epoch; 0 for no delay
  * @param isUnreadable true if the value is meant as a time, but is none
@@ -23,7 +23,7 @@ public record DeliveryTime(long dueMs, boolean isUnreadable) {
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,19}(\\.[0-9]*)?([eE]\\+?[0-9]{1,2})?");
     private static final Pattern QUOTED = Pattern.compile("\".*\"|'.*'");
 
-    /** As brokers of 0.3.0 read it: only whole milliseconds. */
+    /** Parses only whole milliseconds, as brokers of 0.3.0 do. */
     static DeliveryTime ofDigits(byte[] value) {
         if (value == null || value.length == 0) {
             return NONE;

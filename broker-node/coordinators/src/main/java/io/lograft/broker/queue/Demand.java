@@ -4,7 +4,7 @@ import io.lograft.model.PartitionId;
 import java.util.List;
 
 /**
- * A worker's request for records. The limits apply to all partitions together.
+ * A queue worker's request to acquire records. The limits apply to all partitions together.
  *
  * @param bytesMax of the batches, unless the first one alone is larger
  * @param isStrict false if the last batch may be leased whole, beyond {@code recordsMax}

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The records that one partition has leased to a worker.
+ * The records that one queue partition has leased to a worker in one call.
  *
  * @param isSuspect true if they have failed often, so that no other record should go with them
  * @param wantsIdleWorker true if the next record waits for a worker that asks as {@link Company#ALONE}

@@ -4,7 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * An unfinished record, and why it is not delivered now.
+ * Describes an unfinished record of a queue for operators: why it is not being delivered, and how many records it
+ * blocks.
  *
  * @param key cut to {@link #KEY_BYTES_MAX}; empty if the record has none, or cannot be read now
  * @param attempts those that have failed

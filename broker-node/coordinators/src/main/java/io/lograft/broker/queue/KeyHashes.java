@@ -3,8 +3,8 @@ package io.lograft.broker.queue;
 import java.nio.ByteBuffer;
 
 /**
- * Hashes keys with 64-bit FNV-1a. The hashes are stored, so they must be the same on every broker and in every version.
- * Two keys with one hash count as one key, which keeps the order of both.
+ * Hashes record keys with 64-bit FNV-1a, for a queue's per-key ordering. The hashes are persisted, so they must match
+ * on every broker and in every version. Keys that collide count as one key, which preserves the order of both.
  */
 public final class KeyHashes {
     /** Stands for the key of a record that was not decoded. */

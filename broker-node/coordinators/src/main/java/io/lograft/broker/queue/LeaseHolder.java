@@ -1,6 +1,9 @@
 package io.lograft.broker.queue;
 
-/** One session of a member. Two sessions of one member are different holders, so this is no record class. */
+/**
+ * The worker session that holds leases on a queue's records. Compared by identity, because two sessions of one member
+ * are different holders.
+ */
 public class LeaseHolder {
     private final String member;
     private final WorkerKind kind;

@@ -1,7 +1,7 @@
 package io.lograft.broker.queue;
 
 /**
- * Records that a worker has acquired. Each offset from the first to the last has a record.
+ * An inclusive range of offsets that a queue worker has leased. Every offset in it has a record.
  *
  * @param attempt 1 for the first delivery
  */

@@ -1,9 +1,9 @@
 package io.lograft.broker.queue;
 
 /**
- * A dead letter as a redrive reads it from its topic.
+ * A dead letter that a redrive has read from the dead-letter topic, with the source that its headers name.
  *
- * @param place of the letter itself
- * @param topic the name that its record's topic had when the record died
+ * @param place the position of the dead letter itself
+ * @param topic the source topic's name when the record died
  */
 public record Letter(LetterPlace place, String topic, int partition, DeadRecord record) {}

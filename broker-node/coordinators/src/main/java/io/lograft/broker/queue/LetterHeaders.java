@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The headers by which a dead letter names its record. Six of them are Kafka's. The others tell the record from a later
- * one with the same offset.
+ * Writes and parses the {@code __dlq.errors.*} headers by which a dead letter identifies its original record. Six of
+ * them are Kafka's. The others distinguish the record from a later one with the same offset.
  */
 public final class LetterHeaders {
     private static final String PREFIX = "__dlq.errors.";
@@ -25,7 +25,7 @@ public final class LetterHeaders {
 
     private LetterHeaders() {}
 
-    /** They follow the record's own headers, and replace those of an earlier death. */
+    /** Returns the record's headers followed by the dead-letter headers, which replace any earlier ones. */
     public static List<RecordHeader> of(
             String queue, TopicPartition source, TopicId topicId, DeadLetter letter, List<RecordHeader> own) {
         List<RecordHeader> headers = new ArrayList<>(own);
@@ -96,7 +96,10 @@ public final class LetterHeaders {
         return new DeadRecord.Evidence(Optional.empty(), -1, letter.timestampMs(), digest, batch.producerId());
     }
 
-    /** The same for a record and for its letter. */
+    /**
+     * Hashes key, value and headers, ignoring dead-letter headers, so that a record and its dead letter have the same
+     * digest.
+     */
     public static long digest(DecodedRecord record) {
         long digest = mix(mix(0, record.key()), record.value());
         for (RecordHeader header : record.headers()) {

@@ -1,11 +1,11 @@
 package io.lograft.broker.queue;
 
 /**
- * A place in a partition of dead letters. The leader epoch comes first, because a partition that has lost its tail uses
- * offsets again, and the letters there are later ones.
+ * A leader epoch and offset in a partition of a dead-letter topic. It is ordered by epoch first, because a partition
+ * that has lost its tail reuses offsets for later dead letters.
  */
 public record LetterPlace(int epoch, long offset) implements Comparable<LetterPlace> {
-    /** The place after the letter that is here. */
+    /** Returns the position of the next offset. */
     public LetterPlace next() {
         return new LetterPlace(epoch, offset + 1);
     }

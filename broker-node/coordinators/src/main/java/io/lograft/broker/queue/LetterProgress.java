@@ -6,13 +6,13 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Which letters of one partition of dead letters were taken in redrives.
+ * Records which dead letters of one dead-letter partition have been redriven.
  *
- * @param next all before this place were taken
- * @param chosen later ones that a user has redriven alone
+ * @param next all dead letters before this position have been redriven
+ * @param chosen later ones that a user has redriven individually
  */
 public record LetterProgress(LetterPlace next, SortedSet<LetterPlace> chosen) {
-    /** The most chosen letters that a partition remembers. Every write of its state carries them. */
+    /** The most individually redriven dead letters that a partition tracks. Every write of its state carries them. */
     public static final int CHOSEN_MAX = 1_000;
 
     public static final LetterProgress NONE = new LetterProgress(new LetterPlace(-1, 0), new TreeSet<>());
@@ -25,12 +25,15 @@ public record LetterProgress(LetterPlace next, SortedSet<LetterPlace> chosen) {
         return letter.isBefore(next) || chosen.contains(letter);
     }
 
-    /** After all letters before the place were taken. */
+    /** Returns the progress after all dead letters before this position were redriven. */
     public LetterProgress upTo(LetterPlace place) {
         return next.isBefore(place) ? new LetterProgress(place, new TreeSet<>(chosen).tailSet(place)) : this;
     }
 
-    /** After these letters were taken alone. Letters before {@code oldestOffset} are deleted, and cannot come again. */
+    /**
+     * Returns the progress after these dead letters were redriven individually. Drops entries before
+     * {@code oldestOffset}, which are deleted and cannot recur.
+     */
     public LetterProgress with(Collection<Letter> letters, long oldestOffset) {
         TreeSet<LetterPlace> all = new TreeSet<>(chosen);
         all.removeIf(place -> place.offset() < oldestOffset);

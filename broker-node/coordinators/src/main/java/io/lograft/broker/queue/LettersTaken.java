@@ -1,9 +1,9 @@
 package io.lograft.broker.queue;
 
 /**
- * What a partition has done with the letters of a redrive. The other letters were skipped.
+ * Counts what a queue partition did with the dead letters of a redrive. Those not counted were skipped.
  *
- * @param offered their records are ready again
- * @param repeated an earlier attempt or redrive had taken them
+ * @param offered those whose records are ready again
+ * @param repeated those that an earlier attempt or redrive had already handled
  */
 public record LettersTaken(long offered, long repeated) {}

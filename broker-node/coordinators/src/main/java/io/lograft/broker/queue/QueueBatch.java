@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A batch of the log, with the offsets, keys and due times of its records. It is decoded once for each rule of reading times, and only if more
- * than its header is needed. Markers and aborted batches have no records here.
+ * A record batch as a queue reads it, with the offset, key hash and due time of each record. It is decoded only if more
+ * than its header is needed, and again if the rule for parsing times changes. Control batches and aborted batches count
+ * as empty.
  */
 public final class QueueBatch {
     public static final long UNREADABLE_TIME = -1;
@@ -91,7 +92,7 @@ public final class QueueBatch {
         return keyHashes[index];
     }
 
-    /** 0 if the record has no delay, or {@link #UNREADABLE_TIME}. */
+    /** Returns the record's due time, 0 if it has no delay, or {@link #UNREADABLE_TIME}. */
     public long dueMs(int index, ScanRules rules) {
         if (rules.readsAnyTime() != readsAnyTime) {
             readsAnyTime = rules.readsAnyTime();

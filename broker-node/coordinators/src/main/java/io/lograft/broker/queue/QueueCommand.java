@@ -4,7 +4,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
-/** What an operator or a group's coordinator asks of one partition of a queue. Each is answered with a status. */
+/**
+ * An admin command for one partition of a queue, from an operator or the group coordinator. Each returns the
+ * partition's status.
+ */
 public sealed interface QueueCommand {
 
     record Describe() implements QueueCommand {}
@@ -12,7 +15,7 @@ public sealed interface QueueCommand {
     /** Lists the records that hold others up, or the one that holds up this key. */
     record Explain(Optional<ByteBuffer> key) implements QueueCommand {}
 
-    /** Ends the pauses of all records, or of those with this key. Delays stay. */
+    /** Ends the retry backoff of all records, or of those with this key. Delivery delays are unaffected. */
     record Retry(Optional<ByteBuffer> key) implements QueueCommand {}
 
     /** Offers finished records again, with no attempt counted. Those that the log no longer has are left out. */

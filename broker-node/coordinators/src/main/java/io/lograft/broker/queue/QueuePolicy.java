@@ -18,10 +18,10 @@ public record QueuePolicy(
         int openMax,
         String deadLetterTopic) {
 
-    /** How often a record is tried, and with which pauses. */
+    /** The limit of delivery attempts, and the backoff between them. */
     public record Retries(int attemptsMax, long backoffMs, long backoffMsMax) {
 
-        /** The pause doubles with each failed attempt. */
+        /** Returns the backoff, which doubles with each failed attempt. */
         public long pauseMs(int failedAttempts) {
             return new Backoff(backoffMs, Math.max(backoffMs, backoffMsMax)).delayMs(failedAttempts);
         }

@@ -4,7 +4,7 @@ import io.lograft.model.ErrorCode;
 import java.util.List;
 
 /**
- * The answer to a {@link QueueCommand}.
+ * The result of a {@link QueueCommand} on one partition of a queue.
  *
  * @param status after the command
  * @param holdups for {@code Explain}: up to 20, those with the most records behind them first

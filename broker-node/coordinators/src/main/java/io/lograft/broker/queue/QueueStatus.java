@@ -1,20 +1,20 @@
 package io.lograft.broker.queue;
 
 /**
- * How one partition of a queue stands.
+ * The offsets of one queue partition, and the number of its records in each state.
  *
  * @param startOffset every record below is finished; -1 if the queue has not started on this partition
  * @param endOffset of the log, for the queue's isolation level
- * @param ready records that a worker could get, those that are not scanned yet included
- * @param waiting records that pause before a retry
- * @param delayed records whose time has not come
+ * @param ready records that a worker could get, including those not scanned yet
+ * @param waiting records that back off before a retry
+ * @param delayed records that are not due yet
  * @param behind records that wait for an earlier one of their key
  * @param dying records whose dead letter is not written yet
  * @param dead records that were rejected or ran out of attempts, since the start or the last reset
- * @param expired records that retention deleted before they were finished, in the same time
- * @param oldestAgeMs of the oldest unfinished record whose time has come; 0 if there is none
- * @param obstacle why the partition as a whole does not go on, as a sentence for people; empty if it does
- * @param unreadableDelays records whose delay is no time, since this leader loaded the queue
+ * @param expired records that retention deleted before they were finished, in the same period
+ * @param oldestAgeMs of the oldest unfinished record that is due; 0 if there is none
+ * @param obstacle why the whole partition is blocked, as a sentence for operators; empty if it is not
+ * @param unreadableDelays records whose delivery time could not be parsed, since this leader loaded the queue
  */
 public record QueueStatus(
         long startOffset,

@@ -3,7 +3,8 @@ package io.lograft.broker.queue;
 import io.lograft.model.Isolation;
 
 /**
- * The settings that decide what a scan does with a record. A second reading of the log must follow the same rules.
+ * The queue settings that affect how the log is scanned: key order, delays and isolation level. Rereading a range must
+ * use the same settings as its first scan.
  *
  * @param readsAnyTime false if a delay must be whole milliseconds, as it must for brokers of 0.3.0
  */

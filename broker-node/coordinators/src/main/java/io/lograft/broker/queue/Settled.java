@@ -4,7 +4,7 @@ import io.lograft.model.ErrorCode;
 import java.util.List;
 
 /**
- * The answer to a worker's settlements for one partition.
+ * The result of a queue worker's settlements (acknowledgements) for one partition.
  *
  * @param error NONE once the settlements are stored. After REQUEST_TIMED_OUT or NOT_LEADER they may or may not count
  * @param lost the offsets that a native worker does not hold; its other settlements count

@@ -1,9 +1,9 @@
 package io.lograft.broker.queue;
 
 /**
- * What a worker says about the records from the first offset to the last.
+ * A queue worker's acknowledgement for an inclusive range of offsets: accept, retry, reject, renew, or return untried.
  *
- * @param pauseMs before the next attempt, for a retry; {@link #BY_POLICY} for the queue's own pause
+ * @param pauseMs the backoff before a retry; {@link #BY_POLICY} for the queue's configured backoff
  * @param reason goes into the dead letter if the record dies now; may be empty
  */
 public record Settlement(long first, long last, Kind kind, long pauseMs, String reason) {

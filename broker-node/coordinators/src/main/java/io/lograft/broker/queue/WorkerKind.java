@@ -1,6 +1,9 @@
 package io.lograft.broker.queue;
 
-/** What a worker's client can do. */
+/**
+ * Whether a queue worker is a Kafka share consumer or a native client, which determines how it gets and settles
+ * records.
+ */
 public enum WorkerKind {
     /** Gets one record of a key at a time. Its settlements for a partition count all or not at all. */
     KAFKA,

@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The markers that one transactional id owes. Each participant gets its markers one at a time and in order: a later
- * marker that overtook an earlier one would end the earlier transaction with the wrong outcome. Owned by: the shard's
- * loop.
+ * Queues the commit and abort markers that are still to be written for one transactional id. Each partition or group
+ * gets its markers one at a time and in order, because one that overtook another would end the earlier transaction with
+ * the wrong outcome. Owned by: the shard's loop.
  */
 final class OwedMarkers {
     private final Map<Participant, Deque<TransactionDecision>> queues = new LinkedHashMap<>();

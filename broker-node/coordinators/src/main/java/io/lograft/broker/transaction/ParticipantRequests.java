@@ -12,14 +12,17 @@ import io.lograft.record.TransactionMarker.Outcome;
 import java.util.List;
 import java.util.Optional;
 
-/** Decides which participants belong to a transaction: adds them, admits their writes, and answers their questions. */
+/**
+ * Handles the transaction coordinator's requests about participants (partitions and groups): adding them to a
+ * transaction, verifying their writes, and resolving transactions that are left open at them.
+ */
 final class ParticipantRequests {
     /** With the next two, this keeps an id's record below the size of a batch. */
     static final int PARTITIONS_MAX = 10_000;
 
     static final int GROUPS_MAX = 100;
 
-    /** How many ended transactions of an id may owe markers when the next one begins. */
+    /** How many ended transactions of an id may have pending markers when the next one begins. */
     static final int UNFINISHED_MAX = 8;
 
     private ParticipantRequests() {}

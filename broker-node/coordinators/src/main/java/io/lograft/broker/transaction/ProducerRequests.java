@@ -12,7 +12,7 @@ import io.lograft.record.TransactionMarker.Outcome;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Decides about the requests that start a producer and that end its transactions. Both may change its epoch. */
+/** Handles InitProducerId and EndTxn in the transaction coordinator. Both may bump the producer's epoch. */
 final class ProducerRequests {
     /** From this number on a change of epoch takes a new producer id, long before the numbers run out. */
     private static final int NUMBER_TO_RENEW = 1 << 30;
@@ -43,7 +43,10 @@ final class ProducerRequests {
         turn.replyAfterMarkers(requestId, new Granted(started.get().producer()), id, id.owedParticipants());
     }
 
-    /** Empty if that takes a fresh producer id and the request has none. */
+    /**
+     * Returns the state after the producer's restart, or empty if that needs a fresh producer id and the request has
+     * none.
+     */
     private static Optional<TransactionalIdImage> restarted(
             TransactionalIdImage image, TransactionRequest.Init request) {
         if (request.present().filter(image::isPredecessor).isPresent()) {
@@ -69,7 +72,7 @@ final class ProducerRequests {
         return fresh.isPresent() ? Optional.of(new ProducerEpoch(fresh.getAsLong(), firstEpoch)) : Optional.empty();
     }
 
-    /** {@code EndOutcomesTest} has a table of the outcomes. */
+    /** Commits or aborts a transaction. {@code EndOutcomesTest} has a table of the outcomes. */
     static void end(long requestId, TransactionRequest.End request, TransactionalId id, TransactionTurn turn) {
         TransactionalIdImage image = id.image();
         ProducerEpoch asking = request.producer();
@@ -199,7 +202,7 @@ final class ProducerRequests {
                 .isPresent();
     }
 
-    /** Does not name the present epoch, which a zombie could use. */
+    /** Builds the error for a fenced producer. It omits the current epoch, which a zombie could use. */
     private static Refused fenced(String name, ProducerEpoch asking) {
         return new Refused(
                 ErrorCode.PRODUCER_FENCED, asking + " is fenced: transactional id '" + name + "' has a newer epoch");

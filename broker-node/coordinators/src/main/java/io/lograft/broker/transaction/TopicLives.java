@@ -9,9 +9,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Tells a coordinator which topics were deleted without a seal under an open transaction, as all are below metadata
- * version 7. Records of an open transaction are never uploaded, so a restore lacks them all, and the transaction must not
- * commit elsewhere.
+ * Lets the transaction coordinator detect that a topic was deleted or restored during an open transaction. Unless the
+ * topic was sealed first, which needs metadata version 7, a restore lacks all of that transaction's records, because
+ * they were never uploaded. The transaction must then not commit in its other topics.
  */
 public interface TopicLives {
     /**
@@ -21,7 +21,10 @@ public interface TopicLives {
      */
     record Life(String name, boolean isDeletedUnsealed, int restoredEpoch) {}
 
-    /** Empty for a topic that is gone for good. Nothing will ever show that it lacks records. */
+    /**
+     * Returns the topic's incarnation, or empty if it is permanently deleted, so that missing records can never be
+     * observed.
+     */
     Optional<Life> find(TopicId topic);
 
     /** The epochs to store for a transaction that gets more participants. A topic keeps that of its first one. */

@@ -6,7 +6,7 @@ import io.lograft.broker.participant.TransactionReply;
 import io.lograft.model.TopicId;
 import java.util.Set;
 
-/** The actions that a shard asks for, in order. */
+/** An action that the pure transaction coordinator returns for its shell to carry out, in order. */
 public sealed interface TransactionEffect {
 
     /** Append the record. The shard has applied it already. */

@@ -7,9 +7,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Which transactional ids a listing wants.
+ * Selects the transactional ids that a listing returns.
  *
- * @param isOpenOnly only ids whose transaction is open or still owes markers
+ * @param isOpenOnly only ids whose transaction is open or has pending markers
  * @param producerIds only ids with one of these producer ids; empty for any
  */
 public record TransactionSearch(boolean isOpenOnly, Set<Long> producerIds, Predicate<TransactionOverview> filter) {

@@ -11,16 +11,18 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * All transactional ids of one partition of {@code __transaction_state}, at its leader. First every record of the
- * partition is {@linkplain #replay replayed}, then {@link #loaded} is called once, and from then on requests are
- * decided. A decision counts at once; the shell answers and sends markers only when it is committed, and throws the
- * shard away if it cannot be.
+ * The transaction coordinator's pure state machine for all transactional ids of one partition of
+ * {@code __transaction_state}.
+ *
+ * <p>Every record of the partition is {@linkplain #replay replayed}, {@link #loaded} is called once, and then requests
+ * are handled. A decision changes the state at once. The shell responds and sends markers only when it is committed,
+ * and discards the shard if it cannot be.
  *
  * <pre>
- *   idle ──add──▶ open ──commit, abort, timeout, Init──▶ idle, and markers are owed ──all written──▶ idle
+ *   idle ──add──▶ open ──commit, abort, timeout, Init──▶ idle, with markers pending ──all written──▶ idle
  * </pre>
  *
- * <p>The next transaction may begin while markers are owed. Owned by: the shard's loop.
+ * <p>The next transaction may begin while markers are pending. Owned by: the shard's loop.
  */
 public final class TransactionShard {
     /** After loading, an open transaction has at least this long: its producer could not end it meanwhile. */
@@ -50,14 +52,14 @@ public final class TransactionShard {
         this.settings = settings;
     }
 
-    /** Takes over a record of the partition. */
+    /** Applies a record that was loaded from the partition. */
     public void replay(TransactionRecord record) {
         record.image()
                 .ifPresentOrElse(
                         image -> ids.put(record.transactionalId(), image), () -> ids.remove(record.transactionalId()));
     }
 
-    /** All was replayed: the markers that are owed go again, and the deadlines start. */
+    /** Resends the pending markers and starts the deadlines, after all records have been replayed. */
     public void loaded(Clocks now, List<TransactionEffect> effects) {
         TransactionTurn turn = new TransactionTurn(ids, settings, topics, now, effects);
         for (TransactionalId id : ids.all()) {
@@ -71,12 +73,12 @@ public final class TransactionShard {
         }
     }
 
-    /** What is left of a span. All of it, if the wall clock cannot be trusted. */
+    /** Returns the remainder of a duration, or all of it if the wall clock is unreliable. */
     private static long left(long spanMs, long sinceMs, Clocks now) {
         return now.isWallSound() ? spanMs - Math.clamp(now.wallMs() - sinceMs, 0, spanMs) : spanMs;
     }
 
-    /** Decides about a request. */
+    /** Handles a request, and adds the resulting actions to {@code effects}. */
     public void handle(long requestId, TransactionRequest request, Clocks now, List<TransactionEffect> effects) {
         TransactionTurn turn = new TransactionTurn(ids, settings, topics, now, effects);
         switch (request) {
@@ -164,7 +166,7 @@ public final class TransactionShard {
         return ids.nextDueMs();
     }
 
-    /** Time has passed: transactions time out, held answers are given up, and ids expire. */
+    /** Aborts timed-out transactions, fails responses that were held too long, and expires ids. */
     public void tick(Clocks now, List<TransactionEffect> effects) {
         TransactionTurn turn = new TransactionTurn(ids, settings, topics, now, effects);
         for (int i = 0; i < DUE_IN_A_TICK_MAX && ids.nextDueMs() <= now.nowMs(); i++) {

@@ -8,7 +8,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/** One call of a shard: its time, the changes that it makes to ids, and the effects that follow from them. */
+/**
+ * The context of one call to the transaction coordinator. It supplies the time, applies changes to transactional ids,
+ * and collects the resulting effects.
+ */
 final class TransactionTurn {
     private final TransactionalIds ids;
     private final TransactionSettings settings;
@@ -73,7 +76,7 @@ final class TransactionTurn {
         return ids.put(name, image);
     }
 
-    /** Aborts the open transaction without its producer, which may go on once it has aborted too. */
+    /** Aborts the open transaction without its producer, which may continue once it has aborted too. */
     void forceAbort(TransactionalId id, TransactionEnding cause) {
         TransactionalIdImage image = id.image();
         write(id.name, image.forcingAbort().handedTo(image.producer().next(), Optional.of(image.producer())), cause);
@@ -89,12 +92,15 @@ final class TransactionTurn {
         effects.add(new TransactionEffect.Reply(requestId, reply));
     }
 
-    /** Makes the answers behind it wait for proof that this coordinator has not been deposed. */
+    /** Appends a no-op record, so that later responses wait for proof that this coordinator is not deposed. */
     void barrier() {
         effects.add(new TransactionEffect.Append(TransactionRecord.BARRIER));
     }
 
-    /** For a final answer that changes nothing. A deposed coordinator would give it from a state that is out of date. */
+    /**
+     * Replies after a barrier. Use it for a final response that writes nothing, which a deposed coordinator could
+     * otherwise give from stale state.
+     */
     void replyConfirmed(long requestId, TransactionReply reply) {
         barrier();
         reply(requestId, reply);

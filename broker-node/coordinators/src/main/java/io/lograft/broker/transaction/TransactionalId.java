@@ -19,16 +19,16 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * One transactional id at its coordinator: its stored image, the markers that are under way, and the answers that wait
- * for them. Owned by: the shard's loop.
+ * The coordinator's mutable state for one transactional id: its persisted image, its pending markers, and the responses
+ * that wait for them. Owned by: the shard's loop.
  */
 final class TransactionalId {
-    /** An answer waits this long for markers. Then the client is told why, and asks again. */
+    /** How long a response waits for markers. Then the client gets the reason, and retries. */
     static final long HOLD_MS = 5_000;
 
     /**
-     * The news that markers are written is stored this much later, unless another record has carried it by then.
-     * Storing it at once would make the next transaction's answers wait for one more round of the log.
+     * The delay before persisting that markers were written, unless another record does so first. Persisting it at once
+     * would make the next transaction's responses wait for one more log write.
      */
     static final long SETTLE_MS = 1_000;
 
@@ -47,7 +47,7 @@ final class TransactionalId {
 
     private long settleMs = NEVER;
     private TransactionalIdImage stored;
-    /** Null while nothing is owed: most ids are idle, and there may be millions. */
+    /** Null while no marker is pending: most ids are idle, and there may be millions. */
     private OwedMarkers owed;
 
     private List<HeldReply> held = List.of();
@@ -62,7 +62,7 @@ final class TransactionalId {
         return stored;
     }
 
-    /** The image with only those markers that are still owed. */
+    /** Returns the image with only the markers that are still pending. */
     TransactionalIdImage image() {
         return settleMs == NEVER
                 ? stored
@@ -141,7 +141,7 @@ final class TransactionalId {
         release(one -> one.awaited().isEmpty(), HeldReply::reply, effects);
     }
 
-    /** Answers once these participants are owed no marker. */
+    /** Replies once these participants have no pending marker. */
     void replyAfterMarkers(
             long requestId,
             TransactionReply reply,

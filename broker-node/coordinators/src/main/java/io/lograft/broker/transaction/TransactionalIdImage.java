@@ -21,13 +21,13 @@ import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 /**
- * All that the coordinator stores for one transactional id. Immutable.
+ * The persisted state of one transactional id in the transaction coordinator. Immutable.
  *
  * @param producer the only id and epoch that may write now
- * @param predecessor the id and epoch before those, if their holder may learn the present ones. That is so unless a new
+ * @param predecessor the previous id and epoch, if their holder may learn the current ones. It may unless a new
  *     producer has fenced it
  * @param number of the newest transaction of the producer id, 0 before the first
- * @param ended the newest ended transaction, and before it the older ones that still owe markers
+ * @param ended the newest ended transaction, preceded by older ones that still have pending markers
  * @param updatedAtMs by the wall clock
  */
 public record TransactionalIdImage(
@@ -169,7 +169,7 @@ public record TransactionalIdImage(
         return new TransactionalIdImage(producer, predecessor, timeoutMs, number, open, ended, wallMs);
     }
 
-    /** Keeps only those participants of each ended transaction that are still owed its marker. */
+    /** Returns a copy in which each ended transaction lists only the participants whose marker is still pending. */
     TransactionalIdImage owingOnly(BiPredicate<TransactionDecision, Participant> isOwed) {
         List<Ended> kept = new ArrayList<>();
         for (Ended one : ended) {

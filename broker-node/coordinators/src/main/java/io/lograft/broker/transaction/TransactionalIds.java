@@ -15,15 +15,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The transactional ids of one shard, by name, by producer id and by deadline. All changes of an id pass through here,
- * so that the indexes agree. Owned by: the shard's loop.
+ * Indexes the transactional ids of one coordinator shard by name, producer id and deadline. All changes pass through
+ * here, so that the indexes agree. Owned by: the shard's loop.
  */
 final class TransactionalIds {
     /** The measured memory of an idle id, without the characters of its name. */
     private static final int ID_BYTES = 500;
 
     private final NavigableMap<String, TransactionalId> byName = new TreeMap<>();
-    /** Those whose stored image has an open transaction, or owes markers. */
+    /** The ids whose stored image has an open transaction or pending markers. */
     private final NavigableMap<String, TransactionalId> unfinished = new TreeMap<>();
 
     private final Map<Long, TransactionalId> byProducerId = new HashMap<>();

@@ -13,9 +13,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Pattern;
 
 /**
- * Writes who did what, a JSON document a line, and counts it. Changes are written each time. A line that would say the
- * same again is left out for a while, so that a busy or stubborn client does not bury the others. Safe for use by
- * several threads.
+ * Writes the security audit log, one JSON document per line, and counts its events. Changes are always written. Other
+ * repeated lines are suppressed for a while, so that a busy or retrying client does not bury the rest. Thread-safe.
  */
 public final class Audit {
     /** The kinds of audit lines, each with the time in which it is not repeated. */
@@ -41,7 +40,7 @@ public final class Audit {
     }
 
     private static final Set<Event> REFUSALS = Set.of(Event.LOGIN_FAILED, Event.DENIED, Event.WOULD_DENY);
-    /** Lines about one client in a round, so that no client can wash the others out of the files. */
+    /** The most denials logged for one client per round, so that it cannot rotate other entries out of the files. */
     private static final int REFUSALS_MAX = 20;
 
     private static final int REMEMBERED_MAX = 10_000;
@@ -60,7 +59,7 @@ public final class Audit {
         this.clock = clock;
     }
 
-    /** Details are names and values in turn, and never secrets. */
+    /** Logs an event. The details alternate between names and values, and must contain no secrets. */
     public void write(Event event, Identity who, String... details) {
         counts.computeIfAbsent(event, first -> new LongAdder()).increment();
         if (REFUSALS.contains(event) && refusalCounts.getOrDefault(who, 0) >= REFUSALS_MAX) {
@@ -73,7 +72,7 @@ public final class Audit {
         said.addProperty("proof", who.proof().name().toLowerCase(Locale.ROOT));
         said.addProperty("host", who.host());
         for (int at = 0; at < details.length; at += 2) {
-            // Only a client with the right to a change gets a long line.
+            // Only an authorized change gets a long line.
             said.addProperty(
                     details[at],
                     shortened(details[at + 1], event == Event.CHANGE ? DETAILS_LENGTH_MAX : TEXT_LENGTH_MAX));
@@ -99,7 +98,7 @@ public final class Audit {
         return key + "=" + (SECRET_KEY.matcher(key).find() ? "(hidden)" : value);
     }
 
-    /** Ends a round, and says how many refusals were too many in it. */
+    /** Ends a rate-limiting round, and logs how many denials of each client were suppressed. */
     void endRound() {
         for (Identity who : List.copyOf(refusalCounts.keySet())) {
             int more = refusalCounts.remove(who) - REFUSALS_MAX;
@@ -121,12 +120,12 @@ public final class Audit {
         return true;
     }
 
-    /** Including those that were left out. */
+    /** Returns the number of such events, including suppressed ones. */
     public double count(Event event) {
         return counts.computeIfAbsent(event, first -> new LongAdder()).doubleValue();
     }
 
-    /** Clients choose the length of their texts. */
+    /** Truncates a text whose length a client controls. */
     static String shortened(String text) {
         return shortened(text, TEXT_LENGTH_MAX);
     }

@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The debts of clients against their quotas. Work is never refused: it is paid afterwards, and the next waits until it
- * is. Safe for use by several threads.
+ * The token buckets that track clients' usage against their quotas. Work is never rejected: it is charged afterwards,
+ * and later work waits until the debt is paid. Thread-safe.
  */
 final class Buckets {
-    /** Of unused quota so much is saved up. */
+    /** How much unused quota a bucket can accumulate. */
     private static final long SAVED_MS = 1_000;
 
     private static final int BUCKETS_MAX = 100_000;

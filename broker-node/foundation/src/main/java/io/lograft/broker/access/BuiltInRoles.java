@@ -5,7 +5,7 @@ import io.lograft.access.Operation;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The roles that every cluster has. Stored rules for them count as well. */
+/** The ACLs of the predefined roles admin, operator and viewer. Stored ACLs for these roles apply in addition. */
 final class BuiltInRoles {
     static final String OPERATOR = "Role:operator";
 

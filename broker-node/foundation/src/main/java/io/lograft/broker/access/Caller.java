@@ -17,12 +17,12 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The sender of a request, with its rights and quotas. The methods named refusal are for what is asked for by name, and
- * are audited.
+ * The authenticated sender of a request, with methods to check its permissions and charge its quotas. The methods that
+ * return a failure are for resources that a request names, and are audited.
  *
- * @param request its kind, for the audit
- * @param isCharged another broker has counted it for quotas already
- * @param meter where its traffic counts
+ * @param request the request type, for the audit log
+ * @param isCharged whether another broker has already charged the request to the quotas
+ * @param meter records the client's traffic
  */
 public record Caller(
         Gatekeeper gatekeeper,
@@ -50,7 +50,10 @@ public record Caller(
         return may(Operation.DESCRIBE, Resource.topic(topic));
     }
 
-    /** A topic that is gone is for those who may see all. */
+    /**
+     * Returns whether the caller may describe the topic. A deleted topic is visible only to callers who may see all
+     * topics.
+     */
     public boolean maySee(TopicId topic) {
         return maySee(gatekeeper.image().topic(topic).map(TopicImage::name).orElse(Names.ANY));
     }
@@ -67,7 +70,10 @@ public record Caller(
         return refusal(operation, resource, () -> "");
     }
 
-    /** The same, with details of the change for the audit log. A broker is never refused, but is audited too. */
+    /**
+     * Returns a failure if the operation is denied, and gives the audit log the details of a change. A broker is never
+     * denied, but is audited too.
+     */
     public Optional<Failure> refusal(Operation operation, Resource resource, Supplier<String> details) {
         return gatekeeper.mode() == SecurityMode.OPEN
                 ? Optional.empty()
@@ -75,8 +81,8 @@ public record Caller(
     }
 
     /**
-     * An id without a name cannot be judged. It is refused, as its topic could appear before the request is served. A
-     * refusal names the topic only to a caller who may see it.
+     * Authorizes an operation on a topic id. An unknown id is rejected, because its topic could appear before the
+     * request is served. The failure names the topic only to a caller who may see it.
      */
     public Optional<Failure> refusal(Operation operation, TopicId topic) {
         if (gatekeeper.mode() == SecurityMode.OPEN) {
@@ -98,7 +104,7 @@ public record Caller(
                                 topic));
     }
 
-    /** For a producer with this name; see {@link ProducerNames}. */
+    /** Authorizes writing under this producer name; see {@link ProducerNames}. */
     public Optional<Failure> refusalToWriteAs(String producerName) {
         return isJudged()
                 ? gatekeeper
@@ -110,9 +116,9 @@ public record Caller(
     }
 
     /**
-     * The same for the producer of a batch that is not checked yet.
+     * Authorizes the named producer, if any, of a batch that is not validated yet.
      *
-     * @param producerName empty if the client has sent none beside the batch
+     * @param producerName empty if the client sent none with the batch
      */
     public Optional<Failure> refusalToWriteAs(ByteBuffer batch, String producerName) {
         if (!isJudged() || batch.remaining() < BatchHeader.PRODUCER_ID_POSITION + Long.BYTES) {
@@ -160,7 +166,7 @@ public record Caller(
         return isKept ? identity.text() : "";
     }
 
-    /** Empty for no limit. */
+    /** Returns the quota that applies, or empty if there is no limit. */
     public Optional<Quota> quota(Quota.Kind kind) {
         return identity.isBroker() || isCharged
                 ? Optional.empty()
@@ -174,7 +180,7 @@ public record Caller(
                         .charge(bucket(quota), amount, gatekeeper.clock().nowMs()));
     }
 
-    /** The caller is held back, or told to wait, for so long. */
+    /** Records the time for which the caller is throttled. */
     public void throttled(long ms) {
         gatekeeper.throttled(ms);
         meter.throttled(ms);
@@ -184,7 +190,7 @@ public record Caller(
         charge(Quota.Kind.REQUEST_PERCENTAGE, nanos / NANOS_PER_PERCENT);
     }
 
-    /** How long work of this kind has to wait; all work waits for request time. */
+    /** Returns the throttle time for work of this kind. The request-time quota applies to all kinds. */
     public long delayMs(Quota.Kind kind) {
         return Math.max(debtMs(kind), debtMs(Quota.Kind.REQUEST_PERCENTAGE));
     }

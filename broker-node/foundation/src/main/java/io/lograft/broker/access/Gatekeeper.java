@@ -20,11 +20,11 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
 /**
- * Applies the newest {@link Rights} as the broker's mode demands, and has the audit told. Safe for use by several
- * threads.
+ * Authorizes requests of all protocols against the current {@link Rights}, according to the broker's security mode, and
+ * writes the audit log. Also holds the quota buckets and the client metrics. Thread-safe.
  */
 public final class Gatekeeper {
-    /** How often open streams and connections are judged again. */
+    /** How often open streams and connections are reauthorized. */
     public static final long LOOK_MS = 250;
 
     private static final Failure NO_METADATA =
@@ -38,7 +38,8 @@ public final class Gatekeeper {
     private record Use(Identity who, Operation operation, Resource resource) {}
 
     /**
-     * Allowed uses are cached, so that a batch costs one look-up: until rights change, or the next audit line is due.
+     * The ACLs of one image, with a cache of allowed accesses so that a batch costs one lookup. An entry lasts until
+     * the ACLs change or its next audit line is due.
      */
     private record Known(ClusterImage image, Rights rights, Map<Use, Long> passesUntilMs) {}
 
@@ -90,7 +91,7 @@ public final class Gatekeeper {
         return clock;
     }
 
-    /** The same object until an entry changes. */
+    /** Returns the current ACLs. The instance changes only when an access entry does. */
     public Rights rights() {
         return known().rights();
     }
@@ -112,19 +113,19 @@ public final class Gatekeeper {
         return new Known(now, new Rights(now.access().values(), superUsers), new ConcurrentHashMap<>());
     }
 
-    /** Present until the first metadata have come; clients try again then, which they would not after a denial. */
+    /** Returns a retriable failure until the first metadata has arrived. Clients would not retry after a denial. */
     public Optional<Failure> lackOfMetadata() {
         return lackOfMetadata(image.get());
     }
 
-    /** The same for this image. */
+    /** Returns a retriable failure if this image is still empty. */
     public static Optional<Failure> lackOfMetadata(ClusterImage image) {
         return image.index() == 0 ? Optional.of(NO_METADATA) : Optional.empty();
     }
 
     /**
-     * The reason why a client is not served at all, or not any longer. Asked at each request, and again for all that
-     * stays open.
+     * Returns a failure if the client may not be served at all, for example because it is blocked or its token has
+     * expired. Called for each request, and periodically for open streams and connections.
      */
     public Optional<Failure> refusalOf(Identity who) {
         if (mode == SecurityMode.OPEN || who.isBroker()) {
@@ -162,17 +163,21 @@ public final class Gatekeeper {
         return Optional.empty();
     }
 
-    /** For what a list shows or a pattern matches; the audit hears nothing. */
+    /** Checks a permission without auditing it, to filter listings and pattern matches. */
     public boolean may(Identity who, Operation operation, Resource resource) {
         return !isEnforcing() || rights().decide(who, operation, resource).isAllowed();
     }
 
-    /** The details say what a change does; they are asked for only if the line is about one. */
+    /**
+     * Authorizes and audits an operation, and returns a failure if it is denied. The details are evaluated only for a
+     * change.
+     */
     Optional<Failure> judge(
             Identity who, Operation operation, Resource resource, String request, Supplier<String> details) {
         boolean isLook = operation == Operation.DESCRIBE || operation == Operation.DESCRIBE_CONFIGS;
         if (isEnforcing() && !isLook && !who.isBroker() && lackOfMetadata().isPresent()) {
-            // A super user may look why there are none, but may have been blocked.
+            // A super user may use describe calls to find out why there is no metadata, but nothing else, as it may
+            // have been blocked.
             return Optional.of(NO_METADATA);
         }
         Known now = known();
@@ -234,17 +239,17 @@ public final class Gatekeeper {
                         + (verdict.rule().isPresent() ? "an ACL denies it" : verdict.reason()));
     }
 
-    /** The room for requests that wait for a quota, which must not take the memory of all others. */
+    /** Returns the memory budget of throttled requests, which keeps them from using up the memory of all others. */
     public Semaphore heldBytes() {
         return heldBytes;
     }
 
-    /** What was asked of this broker, by kind of request. */
+    /** Returns the request metrics by request type. */
     public RequestMeters requests() {
         return requests;
     }
 
-    /** The same by client. */
+    /** Returns the request metrics by client. */
     public ClientLedger clients() {
         return clients;
     }
@@ -253,7 +258,7 @@ public final class Gatekeeper {
         return buckets;
     }
 
-    /** A client is kept waiting so long for its quota. */
+    /** Adds to the total time for which clients were throttled. */
     public void throttled(long ms) {
         throttledMs.add(ms);
     }
@@ -262,14 +267,12 @@ public final class Gatekeeper {
         return throttledMs.sum() / 1_000.0;
     }
 
-    /**
-     * The hosts that were served without an identity of late, and would be shut out by {@link SecurityMode#REQUIRED}.
-     */
+    /** Returns the hosts of recent anonymous clients, which {@link SecurityMode#REQUIRED} would reject. */
     public List<String> anonymousHosts() {
         return anonymousMs.keySet().stream().sorted().toList();
     }
 
-    /** Drops what counts no longer, and updates the clients' rates; to be called every second. */
+    /** Removes expired entries, and updates the clients' rates. Call every second. */
     public void tidy() {
         long nowMs = clock.nowMs();
         buckets.forgetFull(nowMs);

@@ -8,10 +8,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * The user or broker at the other end of a connection or call.
+ * The principal (a user or a broker) at the other end of a connection or call, and how it authenticated.
  *
- * @param host their IP address
- * @param password what they have signed in against, so that a change of it ends the sign-in
+ * @param host its IP address
+ * @param password the stored password that it authenticated with, so that changing the password ends the session
  */
 public record Identity(String name, Proof proof, String host, long expiresMs, Optional<StoredPassword> password) {
     public static final long NEVER = Long.MAX_VALUE;
@@ -22,9 +22,9 @@ public record Identity(String name, Proof proof, String host, long expiresMs, Op
         CERTIFICATE,
         PASSWORD,
         TOKEN,
-        /** Of Kerberos. */
+        /** A Kerberos ticket. */
         TICKET,
-        /** A broker's certificate; where plaintext is served, its word. */
+        /** A broker's certificate, or its unverified claim where plaintext is allowed. */
         BROKER
     }
 
@@ -53,9 +53,9 @@ public record Identity(String name, Proof proof, String host, long expiresMs, Op
         return new Identity(URLDecoder.decode(parts[2], StandardCharsets.UTF_8), Proof.valueOf(parts[0]), parts[1]);
     }
 
-    /** The fields that rights depend on, in ASCII, for another broker. */
+    /** Encodes the fields that authorization depends on as ASCII, for another broker. */
     public String text() {
-        // A ticket has the rights of a token, and brokers of version 0.3.0 know only that word.
+        // A ticket has the permissions of a token, and brokers of version 0.3.0 know only TOKEN.
         return (proof == Proof.TICKET ? Proof.TOKEN : proof) + " " + host + " "
                 + URLEncoder.encode(name, StandardCharsets.UTF_8);
     }
@@ -76,7 +76,7 @@ public record Identity(String name, Proof proof, String host, long expiresMs, Op
         return equals(broker(id, host));
     }
 
-    /** The same from another address. */
+    /** Returns this identity with another host address. */
     public Identity at(String address) {
         return new Identity(name, proof, address, expiresMs, password);
     }

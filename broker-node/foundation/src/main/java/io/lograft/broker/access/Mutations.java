@@ -3,14 +3,20 @@ package io.lograft.broker.access;
 import io.lograft.metadata.image.TopicImage;
 import java.util.Optional;
 
-/** The cost of a topic's change in the quota for changes: its partitions, as in Kafka, and at least 1. Pure. */
+/**
+ * Computes the cost of a topic change for the controller mutation quota (KIP-599): the number of partitions, and at
+ * least 1. Pure.
+ */
 public final class Mutations {
-    /** More are refused, and a refusal must not cost hours. */
+    /** Larger requests are rejected, and must not be throttled for hours. */
     private static final int PARTITIONS_MAX = 10_000;
 
     private Mutations() {}
 
-    /** Applications make sure of their topics at each start. */
+    /**
+     * Returns the cost of a creation. An existing topic costs 1, because applications try to create their topics at
+     * every start.
+     */
     public static int toCreate(Optional<TopicImage> present, int partitions) {
         return present.isPresent() ? 1 : of(partitions);
     }

@@ -9,11 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds the rules that nearly allow a denied request, or nearly deny an allowed one. Pure. */
+/**
+ * Finds the ACLs that nearly allow a denied request, or nearly deny an allowed one, to explain the decision to an
+ * operator. Pure.
+ */
 public record NearMisses(Rights rights, Identity who, Operation operation, Resource resource) {
     private static final int SHOWN_MAX = 10;
 
-    /** Each with its one difference; none for a super user. */
+    /** Returns each such ACL with the one way in which it differs. Returns none for a super user. */
     public List<String> find() {
         Rights.Verdict verdict = rights.decide(who, operation, resource);
         if (verdict.isAllowed() && verdict.ground() != Rights.Ground.RULES) {

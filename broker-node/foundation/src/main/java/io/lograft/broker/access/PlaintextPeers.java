@@ -7,9 +7,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Which brokers may call this one without TLS although it requires it: those that have said of late, asked over TLS,
- * that their mode is optional. Such a broker lets every client do everything anyway, and without this the last rolling
- * restart would split the cluster. Safe for use by several threads.
+ * Tracks the brokers that may connect in plaintext although this broker requires TLS. They are those that recently
+ * reported, over TLS, that their security mode is optional.
+ *
+ * <p>Such a broker lets every client do everything anyway, and without this exception the last rolling restart would
+ * split the cluster. Thread-safe.
  */
 public final class PlaintextPeers {
     private static final long BELIEVED_MS = 10_000;
@@ -22,7 +24,10 @@ public final class PlaintextPeers {
         this.clock = clock;
     }
 
-    /** True at the start, while a broker is admitted, and after one was not; a secure cluster asks nothing. */
+    /**
+     * Returns whether to poll the brokers for their modes: at startup, while any is admitted, and after a rejection. A
+     * fully secured cluster does not poll.
+     */
     public boolean shouldAsk() {
         return hasRefused.getAndSet(false) || !admitted().isEmpty();
     }
@@ -35,7 +40,7 @@ public final class PlaintextPeers {
         return noting(admitted().contains(broker));
     }
 
-    /** For Raft, whose calls do not say whose they are. */
+    /** Returns whether any broker is admitted. Used for Raft, whose calls do not identify their sender. */
     public boolean admitsAny() {
         return noting(!admitted().isEmpty());
     }

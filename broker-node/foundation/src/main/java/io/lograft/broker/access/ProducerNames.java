@@ -50,7 +50,7 @@ public final class ProducerNames {
         return Rights.covers(rule, Operation.WRITE) && !BuiltInRoles.RULES.contains(rule);
     }
 
-    /** Empty if the name is free for this user. */
+    /** Returns the resource to authorize, or empty if the name is free for this user. */
     public Optional<Resource> guarding(Identity who, String name, int metadataVersion) {
         Resource resource = Resource.transactionalId(name);
         boolean isGuarded = spelledOut.containsKey(NamedProducerId.of(name))
@@ -63,9 +63,12 @@ public final class ProducerNames {
     }
 
     /**
-     * The same for a batch that has only the hash of its name, as the SDKs up to 0.2.0 send it. No prefix can be matched
-     * then. A user to whom one is denied is refused, as the name might begin with it. A user to whom one is allowed
-     * passes: sequences are kept by user, so another name would harm no other user.
+     * Returns the resource to authorize for a batch that has only the hash of its producer's name, as sent by SDKs up
+     * to 0.2.0.
+     *
+     * <p>Prefixes cannot be matched against a hash. A user with a denied prefix is rejected, because the name might
+     * begin with it. A user with an allowed prefix passes: sequences are kept by user, so another name would harm no
+     * other user.
      */
     Optional<Resource> guarding(Identity who, long producerId, int metadataVersion) {
         Resource known = spelledOut.get(producerId);

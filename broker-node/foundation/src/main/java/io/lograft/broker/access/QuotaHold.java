@@ -5,22 +5,24 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
- * Holds back the requests of one connection or call while a quota is used up. A request waits in a room that all clients
- * of the broker share. If it finds no room it is served on credit, and its front has to read nothing more from the
- * client until the debt is paid. Waits are short steps, so that a raised quota counts at once.
+ * Delays the requests of one connection or gRPC call while its quota is exceeded.
  *
- * <p>For one thread at a time, except for {@link #isOnCredit}.
+ * <p>A waiting request uses a memory budget that all clients of the broker share. If that is full, the request is
+ * served at once "on credit", and the caller must stop reading from the client until the debt is paid. The wait is
+ * split into short steps, so that a raised quota takes effect at once.
+ *
+ * <p>Not thread-safe, except for {@link #isOnCredit}.
  */
 public final class QuotaHold {
     private final Alarm alarm;
     private final BooleanSupplier isOpen;
     private final Runnable resumption;
     private final AtomicBoolean isAlarmSet = new AtomicBoolean();
-    /** Whose room the waiting request takes. Null while none waits. */
+    /** The owner of the memory that the waiting request holds. Null while none waits. */
     private Gatekeeper host;
 
     private int heldBytes;
-    /** Null while nothing is owed. */
+    /** Null unless a request was served on credit and is not paid for yet. */
     private volatile Debt debt;
 
     /** Runs a task after a delay. */
@@ -30,14 +32,17 @@ public final class QuotaHold {
 
     private record Debt(Caller caller, Quota.Kind kind) {}
 
-    /** The alarm runs {@code resumption} after each step, in which the front asks again. A client that left gets none. */
+    /**
+     * Creates a throttle that runs {@code resumption} after each step of a wait, so that the caller can check again. No
+     * step is scheduled once the client has disconnected.
+     */
     public QuotaHold(Alarm alarm, BooleanSupplier isOpen, Runnable resumption) {
         this.alarm = alarm;
         this.isOpen = isOpen;
         this.resumption = resumption;
     }
 
-    /** True if the quota is used up. The front is then resumed after the next step. */
+    /** Returns whether the quota is exceeded. If so, schedules the resumption. */
     public boolean isHeldBack(Caller caller, Quota.Kind kind) {
         long waitMs = Math.min(caller.delayMs(kind), Gatekeeper.LOOK_MS);
         if (waitMs > 0 && isOpen.getAsBoolean() && isAlarmSet.compareAndSet(false, true)) {
@@ -50,7 +55,9 @@ public final class QuotaHold {
         return waitMs > 0;
     }
 
-    /** For a request that is held back: true if it has room to wait, false if it is to be served on credit. */
+    /**
+     * Reserves memory for a throttled request. Returns true if it can wait, and false if it must be served on credit.
+     */
     public boolean waits(Caller caller, Quota.Kind kind, int bytes) {
         if (host == null && caller.gatekeeper().heldBytes().tryAcquire(bytes)) {
             host = caller.gatekeeper();
@@ -62,7 +69,7 @@ public final class QuotaHold {
         return host != null;
     }
 
-    /** The request waits no longer, or its client has left. */
+    /** Releases the memory when the request stops waiting or its client disconnects. */
     public void releaseRoom() {
         if (host != null) {
             host.heldBytes().release(heldBytes);
@@ -85,7 +92,7 @@ public final class QuotaHold {
         return true;
     }
 
-    /** The front waits no longer for the debt, which still counts against the quota. */
+    /** Stops waiting for the debt, which still counts against the quota. */
     public void endCredit() {
         debt = null;
     }

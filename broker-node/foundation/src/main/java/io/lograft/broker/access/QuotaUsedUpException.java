@@ -1,6 +1,9 @@
 package io.lograft.broker.access;
 
-/** Refuses a request of a front that cannot hold its client back, and tells the client how long to wait. */
+/**
+ * Rejects a request that exceeds a quota, in a protocol such as REST that cannot delay its client. Carries the time
+ * that the client should wait.
+ */
 public final class QuotaUsedUpException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

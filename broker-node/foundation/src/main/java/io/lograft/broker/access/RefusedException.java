@@ -36,7 +36,7 @@ public final class RefusedException extends RuntimeException {
         return new RefusedException(Failure.unauthenticated(message));
     }
 
-    /** The refusal in a future's failure; an unforeseen failure refuses too. */
+    /** Extracts the rejection from a future's failure. An unexpected exception becomes INTERNAL. */
     public static Failure in(Throwable failure) {
         Throwable cause = FutureErrors.unwrap(failure);
         return cause instanceof RefusedException refused

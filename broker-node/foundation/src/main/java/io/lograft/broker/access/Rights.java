@@ -27,11 +27,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Decides by the entries of one image, in Kafka's order: super user, any rule that denies, any rule that allows, else
- * denied. Immutable and pure.
+ * Evaluates the ACLs of one metadata image in Kafka's order: a super user is allowed, then any matching denial wins,
+ * then any matching grant, and otherwise access is denied. Also looks up passwords and quotas. Immutable and pure.
  */
 public final class Rights {
-    /** A decision with its ground; {@code rule} is empty where no rule did. */
+    /** A decision and its basis. {@code rule} is empty if no ACL decided. */
     public record Verdict(Ground ground, Optional<AccessRule> rule) {
         public boolean isAllowed() {
             return ground == Ground.BROKER
@@ -39,7 +39,7 @@ public final class Rights {
                     || rule.filter(found -> !found.isDeny()).isPresent();
         }
 
-        /** For operators. */
+        /** Explains the decision to operators. */
         public String reason() {
             return switch (ground) {
                 case BROKER -> "brokers may do everything";
@@ -50,7 +50,7 @@ public final class Rights {
         }
     }
 
-    /** In the order in which they count. */
+    /** The basis of a decision, in order of precedence. */
     public enum Ground {
         BROKER,
         BLOCKED,
@@ -71,7 +71,7 @@ public final class Rights {
     private final ProducerNames producerNames;
     private final Map<Quota.Kind, Map<Quota.Owner, Quota>> quotas = new EnumMap<>(Quota.Kind.class);
 
-    /** Sorts the entries for quick answers; super users are names. */
+    /** Indexes the entries. Super users are given by name. */
     public Rights(Collection<AccessEntry> entries, Set<String> superUsers) {
         this.superUsers = Set.copyOf(superUsers);
         BuiltInRoles.RULES.forEach(this::add);
@@ -183,7 +183,7 @@ public final class Rights {
         if (rule.isDeny()) {
             return rule.operation().includes(operation);
         }
-        // Operators could grant themselves the records otherwise.
+        // Otherwise operators could grant themselves access to the records.
         boolean isWithheld =
                 operation == Operation.ALTER_ACCESS && rule.principal().equals(BuiltInRoles.OPERATOR);
         return rule.operation().implies(operation) && !isWithheld;
@@ -193,7 +193,10 @@ public final class Rights {
         return rules.values().stream().flatMap(List::stream);
     }
 
-    /** No token or ticket makes one: its issuer, who chooses the names, may have an "admin" of its own. */
+    /**
+     * Returns whether this is a super user. A token or Kerberos ticket never is, because its issuer chooses the names
+     * and may have its own "admin".
+     */
     public boolean isSuperUser(Identity who) {
         boolean isNamedByOthers = who.proof() == Identity.Proof.TOKEN || who.proof() == Identity.Proof.TICKET;
         return superUsers.contains(who.name()) && !isNamedByOthers && !who.isAnonymous();
@@ -203,7 +206,7 @@ public final class Rights {
         return blocked.contains(who.name());
     }
 
-    /** One for each kind of SCRAM that the user has. */
+    /** Returns the user's stored passwords, one for each SCRAM mechanism. */
     public List<StoredPassword> passwords(String user) {
         return Collections.unmodifiableList(passwords.getOrDefault(user, List.of()));
     }
@@ -213,7 +216,7 @@ public final class Rights {
         return producerNames;
     }
 
-    /** The most particular of Kafka's eight levels. */
+    /** Returns the most specific quota among Kafka's eight precedence levels. */
     Optional<Quota> quota(Quota.Kind kind, String user, String clientId) {
         Map<Quota.Owner, Quota> byOwner = quotas.get(kind);
         if (byOwner == null) {

@@ -2,13 +2,13 @@ package io.lograft.broker.access;
 
 import java.util.Locale;
 
-/** The values of {@code security.mode}. */
+/** How strictly a broker enforces TLS, authentication and ACLs: the values of {@code security.mode}. */
 public enum SecurityMode {
     /** No TLS; every client may do everything. */
     OPEN,
-    /** The step between the other two: TLS and plaintext are served, and what rules would deny is only written down. */
+    /** For migration: both TLS and plaintext are served, and ACL denials are only audited. */
     OPTIONAL,
-    /** TLS, an identity and the right are needed. */
+    /** TLS, authentication and authorization are required. */
     REQUIRED;
 
     public String word() {

@@ -1,2 +1,5 @@
-/** Rights and quotas, for all protocols. Knows no network, and time by a clock that it is given. */
+/**
+ * Authorization, quotas and the audit log, for all protocols. Does no network I/O, and reads time from an injected
+ * clock.
+ */
 package io.lograft.broker.access;

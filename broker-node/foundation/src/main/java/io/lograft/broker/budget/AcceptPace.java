@@ -1,6 +1,6 @@
 package io.lograft.broker.budget;
 
-/** Keeps to a number of new connections in each second. Safe for use by several threads. */
+/** Limits the number of new connections that are accepted per second. Thread-safe. */
 public final class AcceptPace {
     private static final long SECOND_MS = 1_000;
 

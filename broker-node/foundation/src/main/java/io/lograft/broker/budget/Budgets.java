@@ -1,18 +1,20 @@
 package io.lograft.broker.budget;
 
 /**
- * The pools of one broker. {@link MemoryUse} has the sizes of those for memory.
+ * The pools of memory and streams that the clients of one broker share. {@link MemoryUse} defines the sizes of the
+ * memory pools.
  *
  * @param openCalls bytes of the state and the headers of gRPC calls
  * @param ordinaryRequests bytes of gRPC requests that have arrived in part, or that their service has not read yet
- * @param largeRequests the same for requests of several megabytes, which thus cannot crowd out the ordinary ones
+ * @param largeRequests bytes of such requests of several megabytes, kept apart so that they cannot crowd out ordinary
+ *     ones
  * @param responses bytes of gRPC responses that their clients have not read yet
  * @param metadataWatches open {@code WatchMetadata} streams
- * @param queuedRequests bytes of decoded requests that wait for their answer, but for those of produce streams
+ * @param queuedRequests bytes of decoded requests that await their response, except those of produce streams
  * @param reading bytes of the batches that the simple API and the console have fetched or decompressed
- * @param httpResponses bytes of metrics and of the console's pages that their clients have not read yet
+ * @param httpResponses bytes of metrics and console pages that their clients have not read yet
  * @param relayedResponses bytes that other brokers may send for relayed streams whose clients do not read
- * @param unverifiedBytesMax what the connections of brokers without a certificate may hold together
+ * @param unverifiedBytesMax the total that connections of brokers without a certificate may hold
  */
 public record Budgets(
         Pool openCalls,

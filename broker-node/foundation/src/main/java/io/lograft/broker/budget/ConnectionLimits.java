@@ -1,16 +1,16 @@
 package io.lograft.broker.budget;
 
 /**
- * How many connections fit a process.
+ * The connection limits of a broker, derived from its file descriptors, its heap and its configuration.
  *
- * @param descriptors for the connections at the ports of gRPC and of Kafka's protocol
- * @param reserve of these, which clients leave to brokers and to connections that have not signed in
- * @param clientsMax connections of clients that have signed in
- * @param newMax connections that have not signed in
- * @param httpMax connections at the HTTP port, which has room of its own so that probes get through
+ * @param descriptors the file descriptors for connections to the gRPC and Kafka ports
+ * @param reserve how many of those are kept for brokers and unauthenticated connections
+ * @param clientsMax the limit on authenticated client connections
+ * @param newMax the limit on connections that have not authenticated yet
+ * @param httpMax the limit for the HTTP port, which is separate so that probes get through
  */
 public record ConnectionLimits(int descriptors, int reserve, int clientsMax, int newMax, int httpMax) {
-    /** A connection that is carried to another port takes a descriptor for itself, and both ends of a second one. */
+    /** A connection that is proxied to another port takes its own descriptor, and both ends of a second connection. */
     static final int CARRIED_DESCRIPTORS = 3;
 
     private static final int RESERVE_MIN = 32;
@@ -21,12 +21,15 @@ public record ConnectionLimits(int descriptors, int reserve, int clientsMax, int
     private static final int HEAP_BYTES_PER_CLIENT = 64 << 10;
     private static final int HEAP_BYTES_PER_NEW = 256 << 10;
 
-    /** Connections that claim to be a broker's without a certificate. */
+    /** Returns the limit on connections that claim to be from a broker but have no certificate. */
     int unverifiedMax() {
         return Math.min(descriptors / 4, NEW_MAX);
     }
 
-    /** Connections at the registry's port, and as many at the rest:// listener. Each may buffer a request before its client has signed in. */
+    /**
+     * Returns the connection limit of the schema registry's port, and also of the rest:// listener. Each connection may
+     * buffer a request before it authenticates.
+     */
     int registryMax() {
         return Math.max(httpMax, Math.min(descriptors / 4, newMax / 2));
     }

@@ -13,19 +13,24 @@ import java.util.SequencedSet;
 import java.util.Set;
 
 /**
- * Decides which connections a broker keeps. Clients, brokers and probes come to the same port and cannot be told apart
- * when they connect, so every connection is accepted into {@link PendingConnections}. The limits for clients apply when it signs
- * in. Brokers' connections are not subject to them, but those without a certificate have a limit of their own.
+ * Tracks a broker's connections, and decides which to reject or close when a limit is reached.
  *
- * <p>If all places are taken and one tenant has more than half of them, its newest connection gives way to another
+ * <p>Clients, brokers and probes use the same port and look alike at first, so every connection starts in
+ * {@link PendingConnections}. The client limits apply when it authenticates. Brokers are exempt, but those without a
+ * certificate have a separate limit.
+ *
+ * <p>If all slots are taken and one tenant has more than half, its newest connection is closed in favour of another
  * tenant's. So a single user can use the whole limit, but cannot lock others out.
  *
- * <p>Pure; not for use by several threads at once.
+ * <p>Pure, and not thread-safe.
  *
  * @param <C> a connection
  */
 public final class ConnectionTable<C> {
-    /** An address may have so many new connections whatever its limit is, because a broker may share the address. */
+    /**
+     * The unauthenticated connections that an address may have regardless of its limit, because a broker may share the
+     * address.
+     */
     static final int NEW_OF_ADDRESS_MIN = 16;
 
     private static final int PAUSE_MS = 10;
@@ -69,9 +74,9 @@ public final class ConnectionTable<C> {
     }
 
     /**
-     * How long a port should leave new connections in the kernel's queue before it asks again. In a fleet that connects at
-     * once, they would displace those that are about to sign in. Only sign-ins earn such pauses, so silent connections
-     * cannot hold a port up for long.
+     * Returns how long a port should stop accepting. When many clients connect at once, new connections would otherwise
+     * evict those that are about to authenticate. Only successful authentications earn such pauses, so silent
+     * connections cannot stall a port for long.
      */
     public int takeAcceptPauseMs() {
         if (pending.size() <= pendingMax() / 2 || pauseCreditMs < PAUSE_MS) {
@@ -81,12 +86,15 @@ public final class ConnectionTable<C> {
         return PAUSE_MS;
     }
 
-    /** True while carried connections use up the descriptors. Those cannot give way before they have reached the gRPC port. */
+    /**
+     * Returns whether proxied connections are using up the descriptors. They cannot be evicted until they reach the
+     * gRPC port.
+     */
     public boolean isCrowdedByCarried() {
         return !carried.isEmpty() && limits.descriptors() - settledDescriptors() < 2L * limits.reserve();
     }
 
-    /** A connection to a port that brokers use too. Returns the connections that make room for it. */
+    /** Adds a connection to a port that brokers use too, and returns the connections to close for it. */
     public List<Closing<C>> arrive(C connection, String address) {
         List<Closing<C>> closings = new ArrayList<>();
         pending.add(connection, address);
@@ -102,24 +110,24 @@ public final class ConnectionTable<C> {
         return closings;
     }
 
-    /** A connection to a port for clients only, where an address at its limit is refused at once, as by Kafka. */
+    /** Adds a connection to a client-only port. As in Kafka, an address at its limit is rejected at once. */
     public List<Closing<C>> arriveAsClient(C connection, String address) {
         return countByAddress.getOrDefault(address, 0) + pending.sizeOf(address) >= config.maxOf(address)
                 ? List.of(tooManyOf(address, connection))
                 : arrive(connection, address);
     }
 
-    /** A connection to the HTTP port, where requests are short and connections never sign in. */
+    /** Adds a connection to the HTTP port, where requests are short and connections are never authenticated. */
     public List<Closing<C>> arriveForHttp(C connection, String address) {
         return arriveAmong(http, limits.httpMax(), Limit.HTTP_CONNECTIONS, connection, address);
     }
 
-    /** A connection to the schema registry. It takes a descriptor from those of clients, and none from probes. */
+    /** Adds a connection to the schema registry. It uses one of the clients' descriptors, not one of the probes'. */
     public List<Closing<C>> arriveForRegistry(C connection, String address) {
         return arriveAtApi(registry, Limit.REGISTRY_CONNECTIONS, connection, address);
     }
 
-    /** The same for the {@code rest://} listener, which has as many places of its own. */
+    /** Adds a connection to the {@code rest://} listener, whose separate limit equals the registry's. */
     public List<Closing<C>> arriveForRest(C connection, String address) {
         return arriveAtApi(rest, Limit.REST_CONNECTIONS, connection, address);
     }
@@ -142,7 +150,10 @@ public final class ConnectionTable<C> {
                 : List.of();
     }
 
-    /** A client has signed in. Returns its own connection if that is refused, or another that gives way to it. */
+    /**
+     * Applies the client limits after authentication. Returns the connection to close, if any: this one, or one that it
+     * displaces.
+     */
     public Optional<Closing<C>> signIn(C connection, String address, Tenant tenant) {
         if (!pending.contains(connection)) {
             return Optional.empty();
@@ -175,7 +186,7 @@ public final class ConnectionTable<C> {
                 .map(SequencedSet::getLast);
     }
 
-    /** The connection is a broker's. False if it is gone, or if even the reserve is used up. */
+    /** Marks a connection as a broker's. Returns false if it is already closed, or if even the reserve is used up. */
     public boolean signInBroker(C connection) {
         if (hasReserve() && remove(connection)) {
             brokers.add(connection);
@@ -209,7 +220,7 @@ public final class ConnectionTable<C> {
         return settledDescriptors() < limits.descriptors() - NEW_OF_ADDRESS_MIN;
     }
 
-    /** The connection is carried to the gRPC port. It arrives there again, and is judged as that connection. */
+    /** Marks a connection as proxied to the gRPC port, where it arrives as a new connection and the limits apply. */
     public void carry(C connection) {
         if (pending.remove(connection)) {
             carried.add(connection);

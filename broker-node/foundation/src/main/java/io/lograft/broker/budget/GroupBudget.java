@@ -38,7 +38,7 @@ public final class GroupBudget {
         return refusals;
     }
 
-    /** Negative for memory that is released. */
+    /** Adds to the used memory. A negative value releases memory. */
     public void add(long moreBytes) {
         bytes.addAndGet(moreBytes);
     }

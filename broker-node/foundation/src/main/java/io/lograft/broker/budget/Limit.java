@@ -6,7 +6,7 @@ import io.lograft.metadata.setting.RecordSettingTable;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 
-/** A reason for which a broker refuses or ends a connection or a call. */
+/** The resource limits for which a broker may reject or close a connection or a call. */
 public enum Limit {
     CONNECTIONS(NetworkSettingTable.CONNECTIONS_MAX.key()),
     CONNECTIONS_OF_ADDRESS(NetworkSettingTable.CONNECTIONS_PER_IP.key()),

@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts refusals by their limit, and logs a few of them. Safe for use by several threads. */
+/** Counts rejections by the resource limit that caused them, and logs a few of them. Thread-safe. */
 public final class LimitCounts {
     private static final Logger LOG = LoggerFactory.getLogger(LimitCounts.class);
 

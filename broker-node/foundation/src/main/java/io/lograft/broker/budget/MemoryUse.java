@@ -1,11 +1,11 @@
 package io.lograft.broker.budget;
 
 /**
- * Divides a broker's memory among all that its clients can fill, so that everything fits when it is full at once. There
- * are two areas of the same size, because the JVM allows as many bytes of network buffers as of heap.
+ * The kinds of broker memory that clients can fill, each with its budget. The budgets fit even if all are full at once.
+ * Heap and network buffers are two areas of equal size, because the JVM allows as much of one as of the other.
  *
- * <p>Each use has a size for the smallest supported heap, and a percentage of all heap beyond that. In the smallest heap,
- * most goes to the uses that have to take the largest request or batch.
+ * <p>Each category has a size for the smallest supported heap, plus a percentage of any heap beyond that. In the
+ * smallest heap, most goes to the categories that must hold the largest request or batch.
  */
 public enum MemoryUse {
     /** One user's share takes a decompressed batch of 64 MiB. */
@@ -31,7 +31,7 @@ public enum MemoryUse {
     /** One user's share takes a record of 64 MiB. */
     RESPONSES(Area.BUFFERS, 90, 15),
     ORDINARY_REQUESTS(Area.BUFFERS, 40, 17),
-    /** What streams on long links may receive beyond their first windows. */
+    /** What streams on high-latency links may receive beyond their initial flow-control windows. */
     GROWN_WINDOWS(Area.BUFFERS, 0, 8),
     /** One user's share takes a gRPC request of 16 MiB. */
     LARGE_REQUESTS(Area.BUFFERS, 24, 8),

@@ -6,11 +6,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
 /**
- * A number of bytes or places that tenants share. A tenant may hold at most three times what it leaves free. So one
- * alone gets three quarters, the next one three quarters of the rest, and a tenant that needs little finds room while
- * others take all they can. No tenant has to be known in advance.
+ * A pool of bytes or slots that tenants share, and that no tenant can exhaust.
  *
- * <p>Safe for use by several threads.
+ * <p>A tenant may hold at most three times what remains free. So a single tenant gets three quarters, the next one
+ * three quarters of the rest, and a small tenant still finds room while others take all they can. Tenants need not be
+ * known in advance.
+ *
+ * <p>Thread-safe.
  */
 public final class Pool {
     private static final int HELD_PER_FREE = 3;
@@ -29,12 +31,12 @@ public final class Pool {
         this.size = size;
     }
 
-    /** The smallest pool in which one tenant gets so much. */
+    /** Creates the smallest pool in which a single tenant can get this share. */
     public static Pool withShare(long share) {
         return new Pool(share + Math.ceilDiv(share, HELD_PER_FREE));
     }
 
-    /** What a tenant gets that has the pool to itself. */
+    /** Returns the share of a tenant that has the pool to itself. */
     public long shareMax() {
         return shareOf(size);
     }
@@ -80,7 +82,10 @@ public final class Pool {
         return isWithinShare(ofTenant, size - ofAll);
     }
 
-    /** What one connection or call holds of its tenant's share. Once it is closed, it counts and refuses nothing. */
+    /**
+     * The part of its tenant's share that one connection or call holds. A closed lease counts nothing and rejects
+     * nothing.
+     */
     public final class Lease implements AutoCloseable {
         private Tenant tenant;
         /** Null once the lease is closed. */
@@ -128,7 +133,7 @@ public final class Pool {
             return own == null || allows(own.held.get() + more, held.get() + more);
         }
 
-        /** What all leases of the tenant hold. Takes no lock. */
+        /** Returns the total of all the tenant's leases. Takes no lock. */
         public long heldByTenant() {
             Account own = account;
             return own == null ? 0 : own.held.get();
@@ -151,7 +156,10 @@ public final class Pool {
             }
         }
 
-        /** Leaves the pool. What the lease holds, and each later change, is told to the counter and never refused. */
+        /**
+         * Detaches the lease from the pool. Its amount and all later changes are reported to the counter, and never
+         * rejected.
+         */
         public synchronized void divertTo(LongConsumer counter) {
             if (account != null) {
                 long moved = amount;

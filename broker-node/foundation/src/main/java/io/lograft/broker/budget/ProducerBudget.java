@@ -25,7 +25,7 @@ import java.util.function.ToLongFunction;
  * <p>Safe for use by several threads.
  */
 public final class ProducerBudget {
-    /** For logs outside a broker. It counts nothing. */
+    /** A budget that counts nothing, for logs outside a broker. */
     public static final ProducerBudget UNLIMITED = new ProducerBudget(Integer.MAX_VALUE, Duration.ZERO, 0);
 
     /** A state takes 260 to 560 bytes, so a full budget is an eighth to about a quarter of the heap. */
@@ -41,13 +41,13 @@ public final class ProducerBudget {
     private static final double KEPT_UP_TO = 1.5;
     /** Names never take this part from the others, or a steady producer would get duplicates. */
     private static final double UNNAMED_KEPT_MIN = 0.25;
-    /** A tenant may add one of so many parts of what is free beyond the budget. */
+    /** A tenant may add the free reserve beyond the budget, divided by this. */
     private static final int RESERVE_PARTS = 4;
 
     private static final int USUAL_REPLICAS = 3;
     private static final int TENANTS_MAX = 10_000;
 
-    /** For how long a new producer has to be remembered. */
+    /** How long a new producer's state must be retained. */
     public enum Promise {
         WHILE_IT_RETRIES,
         UNTIL_EXPIRY
@@ -93,7 +93,7 @@ public final class ProducerBudget {
         return refusals;
     }
 
-    /** For how long an idle producer is kept now, given the time for a broker with few producers. */
+    /** Returns how long an idle producer is retained now. That is {@code expiryMs}, shortened as the budget fills. */
     public long idleMsMax(long expiryMs) {
         double pressure = ((double) states() / statesMax - SHORTENING_FROM) / (SHORTEST_FROM - SHORTENING_FROM);
         if (pressure <= 0 || expiryMs <= idleMsMin) {
@@ -102,9 +102,9 @@ public final class ProducerBudget {
         return Math.max(idleMsMin, (long) (expiryMs * StrictMath.pow((double) idleMsMin / expiryMs, pressure)));
     }
 
-    /** Why a leader must not take another producer of this client now; empty if it may. */
+    /** Returns why a leader must reject a new producer of this client now, or empty if it may accept it. */
     public Optional<Failure> refusal(Tenant tenant, String clientId, Promise promise, long nowMs) {
-        // A new follower takes all producers in its leader's history for recent ones. That must not shut clients out.
+        // A new follower treats all producers in its leader's history as recent. That must not lock clients out.
         long counted = Math.min(states(), USUAL_REPLICAS * ledStates.get());
         long end = (long) (statesMax * (promise == Promise.UNTIL_EXPIRY ? NAMES_UP_TO : ADMITTED_UP_TO));
         if (counted < statesMax || takeFromReserve(tenant, end - counted, nowMs)) {
@@ -154,7 +154,7 @@ public final class ProducerBudget {
             }
         }
 
-        /** So many of the counted states have a lasting name. */
+        /** Sets how many of the counted states belong to named producers. */
         public void countNamed(int now) {
             if (now != namedCount && accounts.contains(this)) {
                 namedStates.addAndGet(now - namedCount);

@@ -2,7 +2,7 @@ package io.lograft.broker.budget;
 
 import io.lograft.broker.access.Identity;
 
-/** The party that a share of a broker is counted for: a user, or an address if its client has no identity. */
+/** The party that is charged for a share of a broker's resources: a user, or the IP address of an anonymous client. */
 public record Tenant(String name) {
     public static Tenant of(Identity who) {
         return who.isAnonymous() ? at(who.host()) : new Tenant(who.principal());

@@ -7,17 +7,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Bytes that tenants share as in a {@link Pool}, for requests that wait instead of being refused. The requests of one
- * tenant keep their order, and tenants take turns. A tenant that waits for its share holds up no other one. A tenant
- * that holds little needs only room, and keeps its turn until there is enough, so small requests cannot starve a large
- * one.
+ * A memory budget that tenants share as in a {@link Pool}, but in which requests wait instead of being rejected.
  *
- * <p>A request that is larger than a share counts as one share. So it passes, and leaves room for other tenants.
+ * <p>Each tenant's requests are granted in order, and tenants are served round-robin. A tenant that waits for its own
+ * share blocks no other. A tenant that holds little needs only free bytes, and keeps its turn until there are enough,
+ * so small requests cannot starve a large one.
  *
- * <p>Safe for use by several threads. While no tenant waits, taking and releasing cost one lock and no allocation.
+ * <p>A request larger than a share counts as one share. So it is granted, and leaves room for other tenants.
+ *
+ * <p>Thread-safe. While no tenant waits, taking and releasing cost one lock and no allocation.
  */
 public final class TenantByteBudget {
-    /** A tenant holds little if it has at most one of so many parts of the room. */
+    /** A tenant holds little if it has at most the budget divided by this. */
     private static final int LITTLE_PARTS = 16;
 
     private record Waiter(Claim claim, long bytes, Runnable granted) {}
@@ -77,7 +78,7 @@ public final class TenantByteBudget {
         return false;
     }
 
-    /** Gives room to the waiters that can have it. The caller tells them once it has left the monitor. */
+    /** Grants bytes to the waiters that fit. The caller notifies them after leaving the monitor. */
     private List<Waiter> grant() {
         if (turns.isEmpty()) {
             return List.of();
@@ -123,8 +124,8 @@ public final class TenantByteBudget {
         private long amount;
 
         /**
-         * Takes so many bytes at once, or else later: then {@code granted} runs once they are taken, on any thread. If
-         * the tenant is not that of the last request, all that the claim holds counts for the new one.
+         * Reserves the bytes and returns true, or returns false and runs {@code granted} on any thread once they are
+         * reserved. If the tenant has changed since the last request, all that the claim holds moves to the new one.
          */
         public boolean take(Tenant tenant, long bytes, Runnable granted) {
             List<Waiter> others;

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Bounds the memory of connections that claim to be a broker's without a certificate. Real brokers are among them, so no
- * request is refused. If all of them together hold too much, one connection is closed: the one that holds most at the
- * address that holds most. Safe for use by several threads.
+ * Limits the memory of connections that claim to be from a broker but have no certificate. Real brokers are among them,
+ * so no request is rejected. If their total is too high, the largest connection of the address that holds most is
+ * closed. Thread-safe.
  *
  * @param <C> a connection
  */
@@ -35,7 +35,7 @@ public final class UnverifiedMemory<C> {
         accounts.putIfAbsent(connection, new Account(address));
     }
 
-    /** Counts so many more bytes, or fewer. Returns the connections that have to be closed, which count no longer. */
+    /** Adds bytes, or subtracts a negative amount. Returns the connections to close, which are no longer counted. */
     public synchronized List<C> count(C connection, long bytes) {
         Account account = accounts.get(connection);
         if (account == null) {

@@ -50,8 +50,8 @@ final class BoundedMailbox {
     }
 
     /**
-     * Hands over all that waits in exchange for an empty queue, after waiting for the first task up to
-     * {@code timeoutMs} (0: does not wait).
+     * Swaps the waiting tasks for an empty queue. Waits up to {@code timeoutMs} for the first task, or not at all for
+     * 0.
      */
     @SuppressWarnings("WaitNotInLoop") // A spurious wake-up only makes the loop look at its timers once more.
     ArrayDeque<Runnable> exchange(ArrayDeque<Runnable> empty, long timeoutMs) throws InterruptedException {
@@ -63,7 +63,7 @@ final class BoundedMailbox {
         }
     }
 
-    /** The same without waiting. */
+    /** Swaps the waiting tasks for an empty queue, without waiting. */
     ArrayDeque<Runnable> exchange(ArrayDeque<Runnable> empty) {
         synchronized (lock) {
             ArrayDeque<Runnable> taken = waiting;

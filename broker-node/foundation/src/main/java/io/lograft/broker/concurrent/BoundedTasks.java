@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Runs tasks that wait, each on a virtual thread of its own, up to a limit; one more is refused. Safe for use by
- * several threads.
+ * Runs a limited number of blocking tasks, each on its own virtual thread, and rejects any beyond the limit.
+ * Thread-safe.
  */
 public final class BoundedTasks implements AutoCloseable {
     private static final long CLOSE_MS_MAX = 1_000;
@@ -29,7 +29,7 @@ public final class BoundedTasks implements AutoCloseable {
         this.fatalHandler = fatalHandler;
     }
 
-    /** Runs the task soon, or answers false: as many as there may be run already, or this is closed. Never waits. */
+    /** Starts the task, or returns false if the limit is reached or this is closed. Never blocks. */
     public boolean tryExecute(Runnable task) {
         if (!slots.tryAcquire()) {
             return false;

@@ -2,7 +2,7 @@ package io.lograft.broker.concurrent;
 
 import java.util.concurrent.TimeUnit;
 
-/** Where time comes from. Safe for use by several threads. */
+/** The source of monotonic and wall-clock time. Thread-safe. */
 public interface Clock {
 
     /** The machine's clocks. */

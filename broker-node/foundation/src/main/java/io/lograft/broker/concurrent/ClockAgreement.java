@@ -1,16 +1,18 @@
 package io.lograft.broker.concurrent;
 
 /**
- * The time of day as the cluster has it, and whether it may be trusted enough to delete something for its age. The
- * controller's answer to each heartbeat has the time that most brokers agree on. Where this broker's own differs by
- * more than a minute, theirs counts: a wrong clock neither stamps records with a time long past, nor takes new records
- * for old. Any thread.
+ * A clock that follows the majority of brokers when the local wall clock is wrong, and knows whether time can be
+ * trusted for age-based deletion.
  *
- * <p>A clock that jumps was wrong before or is wrong now, and those of all brokers may be set by the same hand. So
- * after a jump nothing goes for its age for a while, whatever the others say.
+ * <p>Each heartbeat response from the controller carries the time that most brokers agree on. It replaces the local
+ * time if they differ by more than a minute. So a wrong clock neither stamps records with a long-past time, nor treats
+ * new records as old.
+ *
+ * <p>A clock that jumps was wrong before or is wrong now, and all brokers' clocks may be set together. So after a jump,
+ * nothing is deleted by age for a while, whatever the other brokers report. Thread-safe.
  */
 public final class ClockAgreement implements Clock {
-    /** More than this between two clocks is no matter of delays. */
+    /** A larger difference between two clocks cannot be explained by delays. */
     static final long DIFFERENCE_MS_MAX = 60_000;
 
     /** An older report of the controller is out of date. */
@@ -22,14 +24,14 @@ public final class ClockAgreement implements Clock {
     /** After so long, the heartbeats have told whether the other clocks jumped too, as they do when a laptop sleeps. */
     static final long COMPARISON_MS = 15_000;
 
-    /** The controller's answer where the clocks of the brokers tell no common time. */
+    /** What the controller reports if the brokers' clocks do not agree. */
     public static final long NO_AGREEMENT = -1;
 
     /** The controller's last report; {@code aheadMs} is the time of day less the monotonic clock. */
     private record Reference(long aheadMs, long reportedMs, Trust trust) {}
 
     private enum Trust {
-        /** Most brokers say so. */
+        /** Most brokers agree on this time. */
         AGREED,
         /** The controller's own clock, which may be the wrong one. */
         ONE_CLOCK,
@@ -44,18 +46,18 @@ public final class ClockAgreement implements Clock {
     private long untrustedUntilMs = Long.MIN_VALUE;
     private long comparedAtMs = Long.MIN_VALUE;
 
-    /** Knows nothing yet, and goes by this machine's own clock. */
+    /** Creates a clock that follows the local one until the controller reports. */
     public ClockAgreement(Clock own) {
         this.own = own;
         ownAheadMs = own.wallMs() - own.nowMs();
     }
 
     /**
-     * An answer of the controller.
+     * Records the times from a response of the controller.
      *
-     * @param controllerWallMs its own clock; 0 where it says nothing
-     * @param agreedWallMs the time that most brokers agree on; 0 from a controller that does not compare them, {@link
-     *     #NO_AGREEMENT} where they differ
+     * @param controllerWallMs the controller's own clock, or 0 if it reports none
+     * @param agreedWallMs the time that most brokers agree on; 0 if the controller does not compare them, and
+     *     {@link #NO_AGREEMENT} if they differ
      */
     public void recordControllerTime(long controllerWallMs, long agreedWallMs) {
         long nowMs = own.nowMs();
@@ -90,8 +92,8 @@ public final class ClockAgreement implements Clock {
     }
 
     /**
-     * False where nothing may be deleted for its age: clocks differ, this one has just jumped, or there is no recent
-     * report.
+     * Returns whether data may be deleted by age. False if the clocks differ, the local one has recently jumped, or
+     * there is no recent report.
      */
     public boolean isSound() {
         noteJump();
@@ -112,7 +114,7 @@ public final class ClockAgreement implements Clock {
         return own.nowMs();
     }
 
-    /** This machine's clock, or that of most brokers where it is far from it. */
+    /** Returns the local time, or the brokers' agreed time if the two are far apart. */
     @Override
     public long wallMs() {
         Reference told = reference;

@@ -28,7 +28,9 @@ public final class EventLoop implements Executor, AutoCloseable {
     private final AtomicLong steps = new AtomicLong();
     /** Null for a loop that others run. */
     private Thread ownThread;
-    /** The own one. A loop that others run has the caller of {@link #runBatch} during that call, and else null. */
+    /**
+     * The dedicated thread, if any. Otherwise the caller of {@link #runBatch} during that call, and null outside it.
+     */
     private Thread thread;
     // Owned by the loop's thread.
     private final PriorityQueue<Timer> timers = new PriorityQueue<>(Timer.ORDER);
@@ -44,7 +46,7 @@ public final class EventLoop implements Executor, AutoCloseable {
     private long urgentPeriodMs;
     /** When the batch began, or the urgent work last ran within it. */
     private long busySinceMs;
-    /** Cancelled timers are swept out at this length of the queue, as clients choose how far off some are due. */
+    /** Cancelled timers are purged at this queue length, because clients control how far in the future some are due. */
     private int sweepAtCount = SWEEP_COUNT_MIN;
 
     /**
@@ -76,7 +78,7 @@ public final class EventLoop implements Executor, AutoCloseable {
         return runFor(Integer.MAX_VALUE, Runnable::run);
     }
 
-    /** The same, but the batch ends early once it has taken so long. Its other tasks are the next batch. */
+    /** Runs a batch like {@link #runBatch}, but stops after {@code msMax}. The remaining tasks form the next batch. */
     long runFor(long msMax, Executor outputOfBatch) {
         output = outputOfBatch;
         thread = Thread.currentThread();
@@ -258,7 +260,7 @@ public final class EventLoop implements Executor, AutoCloseable {
         }
     }
 
-    /** Lets the tasks that wait be done, then ends the thread; waits for that up to five seconds. Not on the loop. */
+    /** Runs the waiting tasks and ends the thread. Waits up to five seconds for that, unless called on the loop. */
     @Override
     public void close() {
         mailbox.close();

@@ -24,7 +24,7 @@ public final class EventLoopGroup implements AutoCloseable {
         this.loops = List.copyOf(started);
     }
 
-    /** Consecutive numbers get the loops in turn. */
+    /** Returns a loop, round-robin for consecutive numbers. */
     public EventLoop loopFor(int number) {
         return loops.get(Math.floorMod(number, loops.size()));
     }

@@ -2,7 +2,7 @@ package io.lograft.broker.concurrent;
 
 import java.util.ArrayDeque;
 
-/** A budget of bytes, which requests get in the order of their asking. Safe for use by several threads. */
+/** A budget of bytes that is granted to requests in arrival order. Thread-safe. */
 public final class FifoByteBudget {
     private record Waiting(long bytes, Runnable granted) {}
 
@@ -16,14 +16,17 @@ public final class FifoByteBudget {
         this.bytesMax = bytesMax;
     }
 
-    /** Takes so many bytes if nobody waits and they fit. */
+    /** Reserves the bytes if they fit and no request is waiting. */
     public synchronized boolean tryTake(long bytes) {
         boolean isTaken = waiting.isEmpty() && hasRoom(bytes);
         takenBytes += isTaken ? bytes : 0;
         return isTaken;
     }
 
-    /** Takes so many bytes at once, or else later: then {@code granted} runs once they are taken, on any thread. */
+    /**
+     * Reserves the bytes and returns true, or returns false and runs {@code granted} on any thread once they are
+     * reserved.
+     */
     public synchronized boolean take(long bytes, Runnable granted) {
         if (tryTake(bytes)) {
             return true;
@@ -32,7 +35,7 @@ public final class FifoByteBudget {
         return false;
     }
 
-    /** A request that is larger than the room may have it alone. */
+    /** Returns whether the bytes fit. A request larger than the budget fits if nothing else is reserved. */
     private boolean hasRoom(long bytes) {
         return takenBytes == 0 || takenBytes + bytes <= bytesMax;
     }

@@ -3,7 +3,7 @@ package io.lograft.broker.concurrent;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** What {@link CompletableFuture} lacks. */
+/** Static methods for combining {@link CompletableFuture}s. */
 public final class Futures {
     private Futures() {}
 

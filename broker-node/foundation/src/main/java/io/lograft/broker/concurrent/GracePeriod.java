@@ -1,11 +1,11 @@
 package io.lograft.broker.concurrent;
 
 /**
- * The time before something is deleted for good, which no jump of a clock shortens. The clocks of all brokers may jump
- * together, so what is left of the period runs on this broker's monotonic clock. Immutable.
+ * The waiting time before data is deleted permanently, which no clock jump can shorten. All brokers' clocks may jump
+ * together, so the remaining time runs on this broker's monotonic clock. Immutable.
  *
- * @param sinceWallMs when the period began, by the time of day
- * @param endMs by the monotonic clock
+ * @param sinceWallMs the wall-clock time at which the period began
+ * @param endMs its end, by the monotonic clock
  */
 public record GracePeriod(long lengthMs, long sinceWallMs, long endMs) {
     /**
@@ -22,7 +22,7 @@ public record GracePeriod(long lengthMs, long sinceWallMs, long endMs) {
         return new GracePeriod(lengthMs, sinceWallMs, nowMs + Math.min(leftMs, Long.MAX_VALUE - Math.max(0, nowMs)));
     }
 
-    /** True once both clocks say so. */
+    /** Returns whether the period has passed by both the monotonic and the wall clock. */
     public boolean isOver(Clock clock) {
         return clock.nowMs() >= endMs && clock.wallMs() - sinceWallMs >= lengthMs;
     }

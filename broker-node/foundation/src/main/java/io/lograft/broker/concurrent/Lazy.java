@@ -3,7 +3,7 @@ package io.lograft.broker.concurrent;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** A value that is made when it is first asked for. Safe for use by several threads; the others wait for the first. */
+/** A value that is computed on first use. Thread-safe: other threads wait for the first. */
 public final class Lazy<T> {
     private final Supplier<T> maker;
     private T made;
@@ -12,7 +12,7 @@ public final class Lazy<T> {
         this.maker = maker;
     }
 
-    /** The value; made now, if it was not. */
+    /** Returns the value, and computes it if necessary. */
     public synchronized T value() {
         if (made == null) {
             made = maker.get();
@@ -20,7 +20,7 @@ public final class Lazy<T> {
         return made;
     }
 
-    /** The value if it was made. */
+    /** Returns the value if it has been computed. */
     public synchronized Optional<T> ifMade() {
         return Optional.ofNullable(made);
     }

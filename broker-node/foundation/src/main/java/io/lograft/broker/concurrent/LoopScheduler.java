@@ -10,9 +10,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Runs loops on as few network threads as their load needs, because each further thread costs a wake-up, a message to each
- * peer, and often an fsync. Under a light load, a loop runs on the thread that has read its message. Under a heavier one,
- * the loops are divided among 2, 4, 8 or more threads. Safe for use by several threads.
+ * Schedules event loops on as few network threads as their load needs. Each extra thread costs a wake-up, a message to
+ * each peer, and often an fsync. Under light load, a loop runs on the thread that read its message. Under heavier load,
+ * the loops are spread over 2, 4, 8 or more threads. Thread-safe.
  */
 final class LoopScheduler implements AutoCloseable {
     static final long REVIEW_NS = TimeUnit.MILLISECONDS.toNanos(100);

@@ -5,8 +5,8 @@ import java.util.Iterator;
 import java.util.function.Consumer;
 
 /**
- * Visits many items on a loop, where each visit may wait for the disk. A sweep that takes long goes on in further tasks,
- * so that the loop and the sockets of its {@link SharedThread} are served in between. Owned by: that loop.
+ * Iterates over many items on an event loop, in time slices, because each visit may block on the disk. Between slices,
+ * the loop's other tasks and the sockets of its {@link SharedThread} are served. Owned by: that loop.
  */
 public final class LoopSweep<T> {
     private final EventLoop loop;
@@ -21,7 +21,7 @@ public final class LoopSweep<T> {
         this.visit = visit;
     }
 
-    /** Begins a sweep, unless one is under way. */
+    /** Starts an iteration, unless one is in progress. */
     public void begin() {
         if (!unvisited.hasNext()) {
             unvisited = items.iterator();

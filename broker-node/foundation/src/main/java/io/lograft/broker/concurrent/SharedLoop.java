@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * An {@link EventLoop} that takes its turns on {@link SharedThread}s, on one at a time. Each turn sees all that the turn
- * before it has done. Safe for use by several threads.
+ * Runs an {@link EventLoop} without a dedicated thread, in short turns on the network threads ({@link SharedThread}).
+ * Turns never overlap, and each sees all writes of the previous one. Thread-safe.
  */
 final class SharedLoop implements AutoCloseable {
     private final LoopScheduler scheduler;
@@ -16,7 +16,10 @@ final class SharedLoop implements AutoCloseable {
     private final EventLoop loop;
     private final int number;
 
-    /** Those that no turn has served yet. While there is any, exactly one turn is due or running, until the end. */
+    /**
+     * The wake-ups that no turn has served yet. While there are any, exactly one turn is scheduled or running, until
+     * the loop ends.
+     */
     private final AtomicInteger wakeUps = new AtomicInteger();
 
     private final CountDownLatch ended = new CountDownLatch(1);
@@ -84,7 +87,7 @@ final class SharedLoop implements AutoCloseable {
         }
     }
 
-    /** Has the loop run its due timers, and set a new alarm. */
+    /** Wakes the loop to run its due timers and set a new alarm. */
     void ring() {
         needsAlarm = true;
         wake();
@@ -96,7 +99,7 @@ final class SharedLoop implements AutoCloseable {
         thread.atEndOfPass(ended::countDown);
     }
 
-    /** Lets the tasks that wait be done, for up to five seconds. The threads go on with their other work. */
+    /** Waits up to five seconds for the queued tasks. The threads continue with their other work. */
     @Override
     public void close() {
         loop.close();

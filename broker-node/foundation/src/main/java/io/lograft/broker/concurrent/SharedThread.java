@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * A network thread that also runs loops. In one pass it gives each due loop a turn, and then sends what all of them have
- * collected. The passes and the sockets take turns. Safe for use by several threads.
+ * A network thread that also runs event loops. In one pass, it gives each ready loop a turn and then flushes their
+ * collected output. Passes alternate with socket I/O. Thread-safe.
  */
 final class SharedThread {
     /** After so long, a turn begins no further task, and a pass no further turn. */
@@ -46,7 +46,7 @@ final class SharedThread {
         }
     }
 
-    /** For a loop in its turn on this thread. */
+    /** Defers a task to the end of the current pass. Called by a loop during its turn on this thread. */
     void atEndOfPass(Runnable task) {
         output.add(task);
     }
@@ -87,7 +87,7 @@ final class SharedThread {
         }
     }
 
-    /** The time of its passes since this was asked last. */
+    /** Returns the time spent in passes since the last call. */
     long takeBusyNs() {
         return busyNs.getAndSet(0);
     }

@@ -6,7 +6,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 
-/** Starts real threads, and ends all of them when it is closed. Safe for use by several threads. */
+/**
+ * The {@link ThreadSource} of a real broker, as opposed to the simulator's. Starts threads, and ends all of them when
+ * it is closed. Thread-safe.
+ */
 public final class SystemThreads implements ThreadSource, AutoCloseable {
     private static final int LOOP_TASKS_MAX = 20_000;
 
@@ -20,7 +23,10 @@ public final class SystemThreads implements ThreadSource, AutoCloseable {
         this(List.of(), fatal);
     }
 
-    /** The same, with threads for {@link #networkLoops}. They must run until this is closed. */
+    /**
+     * Creates a source that runs {@link #networkLoops} on the given threads. They must keep running until this is
+     * closed.
+     */
     public SystemThreads(List<ScheduledExecutorService> networkThreads, Consumer<Throwable> fatal) {
         this.scheduler = new LoopScheduler(networkThreads, System::nanoTime, fatal);
         this.fatal = fatal;
@@ -54,7 +60,8 @@ public final class SystemThreads implements ThreadSource, AutoCloseable {
     }
 
     /**
-     * Loops end first, then pools in the order of their making: a closed pool throws at a task, a closed loop drops it.
+     * Closes the loops first, and then the pools in creation order. A closed pool throws when given a task, whereas a
+     * closed loop drops it.
      */
     @Override
     public void close() {

@@ -4,8 +4,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * A virtual thread for each task: for work that waits for peers on the network, where one that says nothing more must
- * not hold up the others. The caller bounds how many there are, and how long each may wait. Any thread.
+ * An executor that starts a virtual thread for each task. It is for work that blocks on network peers, where one
+ * unresponsive peer must not delay the others. The caller limits the number and duration of tasks. Thread-safe.
  */
 public final class ThreadPerTask implements Executor {
     private final String name;

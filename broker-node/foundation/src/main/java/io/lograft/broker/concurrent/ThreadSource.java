@@ -15,10 +15,10 @@ public interface ThreadSource {
         return loops(name, count, clock);
     }
 
-    /** For tasks that may block. With a count of one they run in their order. */
+    /** Returns an executor for tasks that may block. With a count of one they run in order. */
     Executor workers(String name, int count);
 
-    /** For tasks whose caller blocks until they are done; they may run on the caller's thread. */
+    /** Returns an executor for tasks whose caller blocks until they are done. They may run on the caller's thread. */
     default Executor helpers(String name, int count) {
         return workers(name, count);
     }

@@ -9,7 +9,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Work of others that may take for ever, at the end of a process that must not. Stateless. */
+/** Runs third-party code that may hang with a timeout, so that a process's shutdown always finishes. Stateless. */
 public final class TimeLimit {
     private TimeLimit() {}
 
@@ -19,8 +19,8 @@ public final class TimeLimit {
     }
 
     /**
-     * Does the work on a thread of its own, and returns once it is done, has failed, or has taken too long: then it is
-     * left to itself. Empty where it was done, else why it was not, or where it stands. Any thread.
+     * Runs the work on a new thread, and waits until it finishes, fails or times out. A thread that times out is
+     * abandoned. Returns empty on success, and otherwise the failure or the thread's stack trace. Any thread.
      */
     public static Optional<String> within(Duration limit, Work work) {
         CompletableFuture<Void> done = new CompletableFuture<>();

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Runs a bounded number of tasks that may block at a time: flushes, recovery, deletes. The queue in front of them is
- * bounded by the callers (one flush round per partition, one recovery per replica).
+ * A thread pool that runs a limited number of blocking tasks at a time, such as flushes, recovery and deletions. Its
+ * callers bound the queue (one flush round per partition, one recovery per replica).
  */
 public final class Workers implements Executor, AutoCloseable {
     private final int runningMax;
@@ -64,7 +64,7 @@ public final class Workers implements Executor, AutoCloseable {
         return waiting.poll();
     }
 
-    /** Lets the tasks at hand be done, up to five seconds. */
+    /** Waits up to five seconds for the running and queued tasks. */
     @Override
     public void close() {
         threads.shutdown();

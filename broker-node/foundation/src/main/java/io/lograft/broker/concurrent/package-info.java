@@ -1,6 +1,6 @@
 /**
- * Threads and how work reaches them: {@link io.lograft.broker.concurrent.EventLoop} is the entry. A loop is one thread
- * with a mailbox and timers; everything mutable in the broker belongs to one loop and is touched only there. Knows
- * nothing of the domain, uses nothing of ours. Besides the application package it is the only one that starts threads.
+ * The broker's threads and task queues. {@link io.lograft.broker.concurrent.EventLoop} is the entry class. A loop runs
+ * the tasks of its mailbox and its timers one at a time, and mutable state that belongs to a loop is accessed only
+ * there. This package knows nothing of the domain.
  */
 package io.lograft.broker.concurrent;

@@ -3,9 +3,10 @@ package io.lograft.broker.http;
 import io.lograft.broker.budget.Pool;
 
 /**
- * The memory for the bodies that arrive at one port. Their senders have not signed in yet, so their addresses share it.
+ * Limits the size and total memory of the request bodies at one HTTP port. The senders are not authenticated yet, so
+ * the memory is shared by address.
  *
- * @param largeBytes a body above {@link #SMALL_BYTES_MAX} counts here as it arrives, until its handler has returned
+ * @param largeBytes is charged for a body above {@link #SMALL_BYTES_MAX} as it arrives, until its handler has returned
  */
 record BodyBudget(int bytesMax, Pool largeBytes) {
     static final int SMALL_BYTES_MAX = 64 << 10;

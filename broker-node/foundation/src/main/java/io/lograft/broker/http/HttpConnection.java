@@ -164,7 +164,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<Arrival> {
         }
     }
 
-    /** For any thread. The listener runs on the loop. */
+    /** Sends a response from any thread. The completion listener runs on the loop. */
     private void send(WebResponse response, String method, boolean isLast) {
         byte[] body = response.body().getBytes(StandardCharsets.UTF_8);
         FullHttpResponse message = new DefaultFullHttpResponse(

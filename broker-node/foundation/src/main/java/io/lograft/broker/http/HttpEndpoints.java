@@ -10,17 +10,17 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The handlers for probes and monitoring. */
+/** The HTTP handlers for health probes, readiness probes and Prometheus metrics. */
 public final class HttpEndpoints {
 
-    /** A state that is fine, or not, and one line for people. */
+    /** The result of a probe, with one line of explanation. */
     public record State(boolean isFine, String text, Set<StartupWait> waits) {
         public State(boolean isFine, String text) {
             this(isFine, text, Set.of());
         }
     }
 
-    /** How much {@code /metrics} tells; topics are there by {@code ?detail=topic}. */
+    /** The level of detail of {@code /metrics}. {@code ?detail=topic} adds per-topic metrics. */
     public enum Detail {
         BROKER,
         TOPICS
@@ -28,7 +28,7 @@ public final class HttpEndpoints {
 
     private HttpEndpoints() {}
 
-    /** Answers anybody with 200 if the state is fine, and else with 503. */
+    /** Returns a handler that responds with 200 if the state is fine and otherwise 503, without authentication. */
     public static Routes.Handler probe(Supplier<State> state) {
         return request -> {
             State now = state.get();
@@ -39,13 +39,13 @@ public final class HttpEndpoints {
         };
     }
 
-    /** A probe that asks the second state for {@code ?in-sync}. */
+    /** Returns a probe of {@code ready}, or of {@code inSync} if the query has {@code ?in-sync}. */
     public static Routes.Handler readinessProbe(Supplier<State> ready, Supplier<State> inSync) {
         return request -> probe(hasParameter(request, "in-sync(=true|=)?") ? inSync : ready)
                 .serve(request);
     }
 
-    /** Metrics name topics and groups, so they need the right to describe the cluster. */
+    /** Returns the metrics handler. It requires DESCRIBE on the cluster, because metrics name topics and groups. */
     public static Routes.Handler metrics(Function<Detail, String> scrape, Visitors visitors, UnreadResponses unread) {
         return request -> {
             try {

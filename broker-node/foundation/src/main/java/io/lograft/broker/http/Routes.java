@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The table of an HTTP port: a handler for each path and method. It is filled before the port opens. */
+/** Routes the requests of an HTTP port to handlers, by path and method. It is configured before the port opens. */
 public final class Routes {
     /** HEAD is served wherever GET is. */
     public static final List<String> READS = List.of("GET", "HEAD");
@@ -48,7 +48,7 @@ public final class Routes {
         return this;
     }
 
-    /** The same, with a pool of bytes for the large ones. */
+    /** Raises the size limit of request bodies, and charges large ones to this pool. */
     public Routes takingBodiesUpTo(int bytesMax, Pool largeBytes) {
         bodies = new BodyBudget(bytesMax, largeBytes);
         return this;

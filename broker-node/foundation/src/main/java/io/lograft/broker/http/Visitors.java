@@ -16,8 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Identifies the sender of an HTTP request: by {@code authorization}, by the console's cookie, or by a certificate.
- * Blocks while a password is checked; refusals are {@link RefusedException}s. Safe for use by several threads.
+ * Authenticates an HTTP request by its {@code authorization} header, the console's session cookie, or a client
+ * certificate. Blocks while a password is checked. Failures are {@link RefusedException}s. Thread-safe.
  */
 public final class Visitors {
     private static final long SESSION_MS = 12 * 3_600_000;
@@ -48,7 +48,10 @@ public final class Visitors {
         return new Caller(gatekeeper, signIn("http", request, cookie(request)), "", request.path(), false);
     }
 
-    /** For a port that no web page may use. Browsers send the console's cookie to all ports of a host. */
+    /**
+     * Authenticates without the console's cookie, for a port that web pages must not use. Browsers send that cookie to
+     * all ports of a host.
+     */
     public Identity withoutCookie(String protocol, WebRequest request) {
         return signIn(protocol, request, Optional.empty());
     }

@@ -33,7 +33,7 @@ public record WebRequest(
      */
     public record Link(
             InetAddress client, InetAddress server, Optional<SSLSession> session, BooleanSupplier hasInputEnded) {
-        /** For a client that stays. */
+        /** Creates a link whose client never disconnects. */
         public Link(InetAddress client, InetAddress server, Optional<SSLSession> session) {
             this(client, server, session, () -> false);
         }

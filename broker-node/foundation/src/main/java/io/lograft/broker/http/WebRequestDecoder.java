@@ -31,8 +31,9 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Turns the bytes of one connection into {@link Arrival}s, with a bound on each part of a request. It copies a body as it
- * comes, because Netty's aggregator would keep a network buffer for each piece. Owned by: the connection's network loop.
+ * Decodes the bytes of one HTTP connection into requests and progress events ({@link Arrival}), and limits the size of
+ * each part of a request. It copies a body as it arrives, because Netty's aggregator would retain a network buffer for
+ * each piece. Owned by: the connection's network loop.
  */
 final class WebRequestDecoder extends HttpRequestDecoder {
     /** As much as gRPC takes, because tokens that name many groups are long. */
@@ -45,7 +46,7 @@ final class WebRequestDecoder extends HttpRequestDecoder {
 
     static final int PROGRESS_BYTES = 256 << 10;
 
-    /** What has come from the client. */
+    /** An event that the decoder emits. */
     sealed interface Arrival {}
 
     /** Some bytes of a request that is not complete yet. */

@@ -16,7 +16,7 @@ public record WebResponse(int status, Map<String, String> headers, String body, 
         return new WebResponse(status, Map.of("Content-Type", contentType), body, () -> {});
     }
 
-    /** One line for people. */
+    /** Returns a plain-text response of one line. */
     public static WebResponse line(int status, String text) {
         return of(status, "text/plain; charset=utf-8", text + "\n");
     }
@@ -25,7 +25,7 @@ public record WebResponse(int status, Map<String, String> headers, String body, 
         return refusal(refused.refusal().code(), refused.getMessage());
     }
 
-    /** With the status that says the same as the code. */
+    /** Returns an error response with the HTTP status that matches the code. */
     public static WebResponse refusal(ErrorCode code, String message) {
         int status = switch (code) {
             case UNAUTHENTICATED -> 401;

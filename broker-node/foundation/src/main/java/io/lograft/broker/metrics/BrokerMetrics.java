@@ -3,10 +3,10 @@ package io.lograft.broker.metrics;
 import io.lograft.model.ErrorCode;
 import java.util.function.DoubleSupplier;
 
-/** Where components report what they did. Safe for use by several threads; never blocks, never fails. */
+/** The interface through which broker components record metrics. Thread-safe, and never blocks or fails. */
 public interface BrokerMetrics {
 
-    /** Forgets everything. */
+    /** Discards all measurements. */
     BrokerMetrics NONE = new BrokerMetrics() {
         @Override
         public void produced(int records, int bytes) {}
@@ -72,16 +72,19 @@ public interface BrokerMetrics {
     /** A segment left its log and was deleted, by retention or a deletion of records. */
     void deleted(long bytes);
 
-    /** An append to the page cache. */
+    /** Records the duration of an append to the page cache. */
     void appendTook(long nanos);
 
-    /** One round of fsyncs of one partition, or one fsync of a journal. */
+    /** Records the duration of one partition's round of fsyncs, or of one fsync of a journal. */
     void flushTook(long nanos);
 
-    /** A journal has made so many partitions' rounds durable, with so many bytes of batches, and has declined others. */
+    /**
+     * Counts the partition flush rounds and batch bytes that a journal has made durable, and the rounds that it has
+     * declined.
+     */
     void journaled(int rounds, int bytes, int declinedRounds);
 
-    /** From a batch's arrival to its acknowledgement, acks=all. */
+    /** Records the time from a batch's arrival to its acknowledgement, for acks=all. */
     void commitTook(long nanos);
 
     /** This broker was made a leader from outside the in-sync and the eligible set. */
@@ -93,9 +96,9 @@ public interface BrokerMetrics {
     /** Registers a gauge or a counter that is read at each scrape. */
     void register(Metric metric, DoubleSupplier value);
 
-    /** The same for one value of the metric's only label. */
+    /** Registers a gauge or a counter for one value of the metric's only label. */
     void register(Metric metric, String label, DoubleSupplier value);
 
-    /** The same for a histogram. */
+    /** Registers a histogram for one value of the metric's only label. */
     void register(Metric metric, String label, TimeHistogram times);
 }

@@ -6,15 +6,15 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * The values of one metric for one scrape, in the text format of Prometheus. For topics and groups, which come and go
- * and may be tens of thousands: in the registry each would cost memory all the time. For one thread.
+ * Formats the values of one metric for one scrape, in the Prometheus text format. Used for topics and groups, which
+ * come and go and may number tens of thousands, so that they do not permanently occupy the registry. Not thread-safe.
  */
 public final class MetricFamily {
     private final String name;
     private final List<String> labels;
     private final StringBuilder text = new StringBuilder();
 
-    /** Has no values yet. */
+    /** Creates a family without values. */
     public MetricFamily(Metric metric) {
         this.name = metric.baseName() + (metric.type() == Metric.Type.COUNTER ? "_total" : "");
         this.labels = metric.labels();

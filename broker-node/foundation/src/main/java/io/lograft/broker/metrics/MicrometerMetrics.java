@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
 import java.util.stream.Stream;
 
-/** The metrics in Micrometer's registry, read in the text format of Prometheus. Safe for use by several threads. */
+/** Records a broker's metrics in a Micrometer registry, and exports them in the Prometheus text format. Thread-safe. */
 public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final JvmGcMetrics gcMetrics = new JvmGcMetrics();
@@ -51,10 +51,10 @@ public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
     private final Timer commitTime = timer(Metric.COMMIT_TIME);
     private final TimeHistogram flushTimes = new TimeHistogram();
     private final TimeHistogram commitTimes = new TimeHistogram();
-    /** By the value of each metric's only label. */
+    /** The histograms by metric, and by the value of its only label. */
     private final Map<Metric, Map<String, TimeHistogram>> histograms = new ConcurrentSkipListMap<>();
 
-    /** Begins to measure the process, too. */
+    /** Creates the registry, including the JVM and process metrics. */
     public MicrometerMetrics() {
         new JvmMemoryMetrics().bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);
@@ -93,7 +93,7 @@ public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
 
     /** The commits since the start, and the time that they took in all. */
     public record Commits(long count, double totalMs) {
-        /** NaN if there was no commit since. */
+        /** Returns the mean commit time since an earlier snapshot, or NaN if there was no commit. */
         public double meanMsSince(Commits before) {
             return count == before.count ? Double.NaN : (totalMs - before.totalMs) / (count - before.count);
         }
@@ -103,7 +103,7 @@ public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
         return new Commits(commitTime.count(), commitTime.totalTime(TimeUnit.MILLISECONDS));
     }
 
-    /** Everything in the text format of Prometheus. */
+    /** Returns all metrics in the Prometheus text format. */
     public String scrape() {
         MetricFamily commits = new MetricFamily(Metric.COMMIT_HISTOGRAM);
         MetricFamily flushes = new MetricFamily(Metric.FLUSH_HISTOGRAM);

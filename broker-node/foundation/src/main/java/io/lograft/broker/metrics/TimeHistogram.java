@@ -56,7 +56,7 @@ public final class TimeHistogram {
         return sumMicros.get() / 1e6;
     }
 
-    /** In seconds, as Prometheus writes it. */
+    /** Returns a bucket's upper bound in seconds, as Prometheus writes it. */
     static String boundText(int bucket) {
         return bucket == BOUNDS_MICROS.length
                 ? "+Inf"

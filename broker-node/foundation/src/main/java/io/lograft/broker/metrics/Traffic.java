@@ -3,11 +3,11 @@ package io.lograft.broker.metrics;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The bytes and records that clients write to and read from one replica. Counted and read on any thread, sampled on
- * one.
+ * Counts the bytes and records that clients produce to and fetch from one replica, and computes their rates. Any thread
+ * may count and read, but only one may sample.
  */
 public final class Traffic {
-    /** A rate has covered 63 % of a change after this time. */
+    /** The time constant of the moving average: a rate reflects 63 % of a change after this time. */
     private static final double MEMORY_MS = 15_000;
 
     /** Amounts, or amounts per second. */
@@ -56,7 +56,7 @@ public final class Traffic {
         return counted;
     }
 
-    /** Per second. */
+    /** Returns the rates per second. */
     public Flow rates() {
         return rates;
     }

@@ -20,7 +20,7 @@ public final class Driver<E, F> {
         /** Returns the event that reports the effect's failure, or null. */
         E execute(F effect);
 
-        /** For effects whose outcomes come as ordinary events. */
+        /** Creates a shell for effects whose results arrive as ordinary events. */
         static <E, F> Shell<E, F> of(Consumer<F> executor) {
             return effect -> {
                 executor.accept(effect);
@@ -57,7 +57,7 @@ public final class Driver<E, F> {
         this.interceptor = interceptor;
     }
 
-    /** To be called before the first event. */
+    /** Sets the offloader. Call before the first event. */
     public void offloadBy(Offloader<E, F> chosen) {
         offloader = chosen;
     }

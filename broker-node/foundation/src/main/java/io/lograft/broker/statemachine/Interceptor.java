@@ -1,8 +1,8 @@
 package io.lograft.broker.statemachine;
 
 /**
- * Stands between a state machine and its shell. A broker has none; the simulator checks invariants here, and plants the
- * mistakes that it has to find.
+ * A hook between a state machine and the shell that executes its effects. A real broker uses none. The simulator uses
+ * it to check invariants, and to inject bugs that its checks must find.
  */
 public interface Interceptor<E, F> {
     static <E, F> Interceptor<E, F> none() {

@@ -2,7 +2,10 @@ package io.lograft.broker.statemachine;
 
 import java.util.List;
 
-/** A pure core: the same state, event and time lead to the same effects. */
+/**
+ * A deterministic state machine without I/O (a "pure core"). The same state, event and time always produce the same
+ * effects.
+ */
 @FunctionalInterface
 public interface StateMachine<E, F> {
     /** Takes one event, and appends the effects that the shell is to execute. */

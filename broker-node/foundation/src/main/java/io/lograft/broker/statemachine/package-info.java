@@ -1,5 +1,6 @@
 /**
- * The one way in which a shell runs a pure state machine: {@link io.lograft.broker.statemachine.Driver}. A partition's
- * replica, the life of a replica and the broker's session use it. Knows no domain and no thread.
+ * Runs pure state machines. {@link io.lograft.broker.statemachine.Driver} delivers their events and executes their
+ * effects. It is used for partition replicas, the replica lifecycle and the broker's session. This package knows
+ * nothing of the domain or of threads.
  */
 package io.lograft.broker.statemachine;

@@ -96,7 +96,7 @@ public record JaasEntry(String module, Map<String, String> options) {
         return passwords;
     }
 
-    /** Without the options, as they are secret. */
+    /** Omits the options, because they are secret. */
     @Override
     public String toString() {
         return module;

@@ -2,7 +2,10 @@ package io.lograft.broker.text;
 
 import java.util.Locale;
 
-/** Escapes the characters that could steer a terminal or forge a line, as clients choose names and messages. Pure. */
+/**
+ * Escapes control characters in client-supplied names and messages, so that they cannot control a terminal or forge a
+ * log line. Pure.
+ */
 public final class TerminalText {
     private static final char DELETE = 0x7f;
 

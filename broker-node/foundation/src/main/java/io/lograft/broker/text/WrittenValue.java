@@ -10,8 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Turns the text that people write behind a key into its value. A properties file knows neither quotes, nor a comment
- * behind a value, nor the {@code ~} and {@code $HOME} of a shell, and most people write them all the same. Pure.
+ * Parses hand-written values of a properties file leniently. It accepts quotes, trailing comments, {@code ~} and
+ * {@code $HOME}, which the format does not support but people commonly write. Pure.
  */
 public final class WrittenValue {
     private static final Pattern COMMENT = Pattern.compile("\\s+#.*", Pattern.DOTALL);
@@ -58,8 +58,8 @@ public final class WrittenValue {
     }
 
     /**
-     * Paths, separated by commas, as they were meant. Where there are directories that are called as it is written
-     * literally, they are meant. Throws IllegalArgumentException if the text is ambiguous.
+     * Parses and expands a comma-separated list of paths. If the directories exist exactly as written, the text is
+     * returned unchanged. Throws IllegalArgumentException if it is ambiguous.
      */
     public String paths(String text) {
         List<String> written =
@@ -76,7 +76,7 @@ public final class WrittenValue {
         return String.join(",", paths);
     }
 
-    /** Whether there is such a directory, or one in which a plain name is to be made. */
+    /** Returns whether the path exists, or is a plain name in an existing directory. */
     private boolean isLiteral(String path) {
         int slash = path.lastIndexOf('/');
         return exists.test(path)

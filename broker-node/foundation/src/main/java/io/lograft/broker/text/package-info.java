@@ -1,6 +1,6 @@
 /**
- * Users' texts that both brokers and commands handle. {@code TerminalText} keeps names and messages from steering a
- * terminal or forging a line of a log. {@code JaasEntry} reads the JAAS entries of a Kafka broker, and {@code
- * WrittenValue} the values of a properties file.
+ * Parsing and escaping of user-supplied text, for both the broker and the CLI. {@code TerminalText} keeps names and
+ * messages from controlling a terminal or forging a log line. {@code JaasEntry} parses the JAAS entries of a Kafka
+ * broker, and {@code WrittenValue} the values of a properties file.
  */
 package io.lograft.broker.text;

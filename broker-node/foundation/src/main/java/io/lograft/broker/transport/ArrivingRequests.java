@@ -27,19 +27,20 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Bounds the memory and the time that the calls of one gRPC connection take before their service sees a request. gRPC
- * buffers a request until it is complete and tells no interceptor of it, so this listens to HTTP/2's frames. A call
- * beyond a limit is cancelled in gRPC, and its client gets a status that names the limit.
+ * Limits the memory and time that the requests of one gRPC connection use before their service reads them.
+ *
+ * <p>gRPC buffers a request until it is complete without notifying any interceptor, so this listens to the HTTP/2
+ * frames. A call that exceeds a limit is cancelled, and its client gets a status that names the limit.
  *
  * <p>Owned by: the connection's network loop.
  */
 final class ArrivingRequests extends Http2FrameListenerDecorator {
-    /** A client has so many looks, one in each second, to send its first request, and to finish each later one. */
+    /** The ticks, one per second, that a client has to send its first request, and to finish each later one. */
     static final int LOOKS_MAX = 30;
 
     static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
 
-    /** About what a call takes beside its headers and requests. */
+    /** The approximate memory of a call, excluding its headers and requests. */
     private static final int CALL_BYTES = 4 << 10;
 
     private static final int HEADER_COST_BYTES = 64;

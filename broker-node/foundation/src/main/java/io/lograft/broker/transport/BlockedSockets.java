@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * transport, so nothing is ended on other systems than Linux.
  */
 public final class BlockedSockets {
-    /** The time between two calls of {@link #look}. A thread that runs no task within it counts as blocked. */
+    /** The interval between calls of {@link #look}. A thread that runs no task within it counts as blocked. */
     public static final long LOOK_MS = 250;
 
     private static final Logger LOG = LoggerFactory.getLogger(BlockedSockets.class);
@@ -37,10 +37,10 @@ public final class BlockedSockets {
     private final Set<Channel> ports = ConcurrentHashMap.newKeySet();
     private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
 
-    /** The threads that have not run the task of an earlier look. */
+    /** The threads that have not run the ping of an earlier tick. */
     private final Set<EventLoop> silent = ConcurrentHashMap.newKeySet();
 
-    /** Owned by the thread that looks. */
+    /** Owned by the thread that calls {@link #look}. */
     private boolean wasStalled;
 
     /** Follows a listening socket and the connections that it accepts. Any thread. */

@@ -35,9 +35,8 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 
 /**
- * TLS at a broker's ports. Each takes plaintext too, told apart by the first byte: so a cluster becomes secure without
- * new ports, probes need no certificate, and a client without TLS can be told what it lacks. Safe for use by several
- * threads.
+ * Sets up TLS on a broker's ports. Each port also accepts plaintext, detected from the first byte. So a cluster can be
+ * secured without new ports, probes need no certificate, and a client without TLS can get a useful error. Thread-safe.
  */
 public final class BrokerTls {
     private static final int TLS_HANDSHAKE = 0x16;
@@ -60,7 +59,8 @@ public final class BrokerTls {
     public BrokerTls(BrokerCertificates certificates, Logins logins, TlsChoice choice) throws SSLException {
         this.certificates = certificates;
         this.logins = logins;
-        // A handshake proves who has the key, but has no words to refuse with. So gRPC's gate judges the certificate.
+        // A TLS handshake proves possession of the key, but cannot explain a rejection. So the gRPC interceptor checks
+        // the certificate.
         grpc = choice.buildForGrpc(server(ServerKeys.Preference.OWN, chain -> {}));
         kafka = choice.build(server(ServerKeys.Preference.PUBLIC, new KnownClients()));
         // Browsers offer every certificate that they have unless authorities are named, and only the JDK names them
@@ -100,7 +100,7 @@ public final class BrokerTls {
         return dialling;
     }
 
-    /** Empty for a connection without TLS, and before its handshake is done. */
+    /** Returns the TLS session, or empty without TLS and before the handshake is done. */
     public static Optional<SSLSession> sessionOf(Channel connection) {
         return Optional.ofNullable(connection.pipeline().get(SslHandler.class))
                 .filter(handler -> handler.handshakeFuture().isSuccess())
@@ -111,12 +111,12 @@ public final class BrokerTls {
         return first.getByte(first.readerIndex()) == TLS_HANDSHAKE;
     }
 
-    /** For the head of a new connection to a port of Kafka's protocol. */
+    /** Returns the first pipeline handler of a new Kafka connection, which adds TLS if the client uses it. */
     public ChannelHandler forKafka() {
         return decrypting(kafka, "kafka");
     }
 
-    /** The same for the HTTP port. */
+    /** Returns the first pipeline handler of a new HTTP connection, which adds TLS if the client uses it. */
     public ChannelHandler forHttp() {
         return decrypting(http, "http");
     }
@@ -191,7 +191,7 @@ public final class BrokerTls {
     }
 
     /**
-     * A connection outlives its certificate and its authority. Its client comes back with those that it has by then.
+     * Closes the connection once its certificate or CA is no longer valid. The client reconnects with its current ones.
      */
     private void closeWhenLapsed(Channel connection, SSLSession session) {
         Future<?> looks = connection

@@ -28,11 +28,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Bounds what open gRPC calls hold for their clients: requests that are not answered yet, responses that are not read
- * yet, and watches of the metadata. A tenant whose unread responses exceed its share gets no more records until it reads. If its other responses take it
- * far beyond that, its new calls are refused.
+ * Limits what open gRPC calls hold for each tenant: pending requests, unread responses and metadata watches. A tenant
+ * whose unread responses exceed its share gets no more records until it reads. If other responses take it far beyond
+ * that, its new calls are rejected.
  *
- * <p>Stands outside the gate, whose listener takes events from any thread. Safe for use by several threads.
+ * <p>Wraps the authentication interceptor, whose listener accepts events from any thread. Thread-safe.
  */
 public final class CallBudgets extends ServerTransportFilter implements ServerInterceptor {
     private static final Set<String> GIVING_RECORDS =
@@ -73,7 +73,9 @@ public final class CallBudgets extends ServerTransportFilter implements ServerIn
         return Optional.ofNullable(call.getAttributes().get(PLACE)).map(Place::permit);
     }
 
-    /** For a relayed call; empty if it has one response only, or if the server has no budgets. */
+    /**
+     * Returns the memory account of a relayed call. Empty if it has a single response, or if the server has no budgets.
+     */
     static Optional<RelayWindow> windowOf(ServerCall<?, ?> call) {
         return Optional.ofNullable(call.getAttributes().get(PLACE))
                 .filter(place -> !RelayRegistry.served(call.getMethodDescriptor())
@@ -109,7 +111,7 @@ public final class CallBudgets extends ServerTransportFilter implements ServerIn
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         Place place = call.getAttributes().get(PLACE);
         String method = call.getMethodDescriptor().getFullMethodName();
-        // Replication has its own bound on what is under way to each follower.
+        // Replication has its own limit on the bytes in flight to each follower.
         if (place == null
                 || ReplicationServiceGrpc.SERVICE_NAME.equals(
                         call.getMethodDescriptor().getServiceName())
@@ -156,8 +158,9 @@ public final class CallBudgets extends ServerTransportFilter implements ServerIn
     }
 
     /**
-     * Counts the request of a unary call until the call is over. Counts a response from when it backs the call up until
-     * the call is ready again, or over. Sending and closing exclude each other in the gate.
+     * Charges the request of a unary call until the call ends. Charges a response from when it makes the call
+     * unwritable until the call is writable again or ends. The authentication interceptor keeps sending and closing
+     * mutually exclusive.
      */
     private final class Counted<Q, R> extends ForwardingServerCall.SimpleForwardingServerCall<Q, R> {
         private final Place place;

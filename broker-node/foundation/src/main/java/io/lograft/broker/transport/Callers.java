@@ -6,13 +6,16 @@ import io.lograft.broker.access.Caller;
 import io.lograft.wire.CallHeaders;
 import java.util.Optional;
 
-/** Tells a gRPC service whose call it serves. Ask on the thread that the call's messages come on. */
+/**
+ * Holds the authenticated caller of the current gRPC call in its context. Read it on the thread that receives the
+ * call's messages.
+ */
 public final class Callers {
     private static final Context.Key<Caller> CALLER = Context.key("caller");
 
     private Callers() {}
 
-    /** Empty where the service stands behind no gate. */
+    /** Returns the caller, or empty if the service runs without the authentication interceptor. */
     public static Optional<Caller> current() {
         return Optional.ofNullable(CALLER.get());
     }
@@ -21,7 +24,7 @@ public final class Callers {
         return context.withValue(CALLER, caller);
     }
 
-    /** For a call that is passed on, which the next broker judges for the same caller. */
+    /** Returns the headers for a forwarded call, with which the next broker authorizes it for the same caller. */
     static Metadata onBehalf() {
         Metadata headers = new Metadata();
         current().ifPresent(caller -> {

@@ -4,14 +4,14 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.concurrent.TimeUnit;
 
-/** Closes connections below gRPC, which would wait for their streams for ever. For any thread. */
+/** Closes connections at the socket level, because gRPC would wait forever for their streams to end. Thread-safe. */
 final class Closings {
-    /** A call under way has so long to end, while brokers reconnect to each other as well. */
+    /** The time that calls in flight get to finish, while brokers also reconnect to each other. */
     private static final long GRACE_MS = 5_000;
 
     private Closings() {}
 
-    /** gRPC sends new calls elsewhere, and those under way get a moment to end. */
+    /** Starts a graceful close, so that gRPC sends new calls elsewhere, and forces it after the grace period. */
     static void soon(Channel connection) {
         connection.close();
         connection.eventLoop().schedule(() -> now(connection), GRACE_MS, TimeUnit.MILLISECONDS);

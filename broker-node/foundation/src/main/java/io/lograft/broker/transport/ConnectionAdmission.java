@@ -31,14 +31,16 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * Applies the {@link ConnectionTable} to the ports of a broker: gives each accepted connection a {@link ConnectionPermit}, and
- * closes those that have to go. Safe for use by several threads.
+ * Enforces the connection limits on a broker's ports. Gives each accepted connection a {@link ConnectionPermit}, and
+ * closes those that the {@link ConnectionTable} rejects or evicts. Thread-safe.
  */
 public final class ConnectionAdmission {
-    /** A client that has to sign in may take this long. */
+    /** The time within which a client must authenticate. */
     public static final Duration SIGN_IN_TIME = Duration.ofSeconds(30);
 
-    /** With more descriptors on their way into or out of the table, the ports take a breath after each connection. */
+    /**
+     * If more connections than this are waiting to be registered or closed, the ports pause briefly after each accept.
+     */
     private static final int IN_TRANSIT_MAX = 16;
 
     private static final long BREATH_MS = 2;
@@ -62,9 +64,10 @@ public final class ConnectionAdmission {
     private final ConnectionTable<ConnectionPermit> table;
 
     /**
-     * Knows no connection yet.
+     * Starts without connections.
      *
-     * @param signInTime empty if clients need no identity: they may connect long before their first request
+     * @param signInTime empty if clients need not authenticate, in which case they may connect long before their first
+     *     request
      */
     public ConnectionAdmission(
             ConnectionConfig config, ConnectionLimits limits, Budgets budgets, Optional<Duration> signInTime) {
@@ -77,7 +80,7 @@ public final class ConnectionAdmission {
         this.table = new ConnectionTable<>(config, limits);
     }
 
-    /** With the default settings, for a process whose open files are not limited. */
+    /** Creates an instance with the default settings, and no limit on open files. */
     static ConnectionAdmission unconfigured() {
         return new ConnectionAdmission(
                 ConnectionConfig.DEFAULT,
@@ -115,7 +118,10 @@ public final class ConnectionAdmission {
         return Optional.ofNullable(grpcPermits.get(List.of(remote, local)));
     }
 
-    /** On the connection's loop, before it is read; the same for the next three. */
+    /**
+     * Registers a new gRPC connection. Like the other accept methods, it must run on the connection's loop before the
+     * first read.
+     */
     void acceptGrpc(Channel connection) {
         ConnectionPermit permit = permit(connection);
         List<SocketAddress> ends = List.of(connection.remoteAddress(), connection.localAddress());
@@ -167,7 +173,10 @@ public final class ConnectionAdmission {
         });
     }
 
-    /** Returns why the client is refused; its connection is left to the caller then. */
+    /**
+     * Applies the client limits. Returns the reason if the client is rejected, and the caller must then close its
+     * connection.
+     */
     Optional<Failure> signIn(ConnectionPermit permit, String address, Tenant tenant) {
         Optional<Closing<ConnectionPermit>> closing = decide(all -> all.signIn(permit, address, tenant));
         if (closing.isPresent() && closing.get().connection() == permit) {
@@ -225,12 +234,15 @@ public final class ConnectionAdmission {
         Closings.now(connection);
     }
 
-    /** For the pipeline of a listening socket: leaves connections in the kernel's queue while they come too fast. */
+    /**
+     * Returns a handler for a listening socket that leaves connections in the kernel's queue while they arrive too
+     * fast.
+     */
     public ChannelHandler pacing() {
         return pacing(pace, () -> decide(ConnectionTable::isCrowdedByCarried));
     }
 
-    /** The same without the configured rate, which must not hold up brokers. */
+    /** Returns a handler like {@link #pacing}, but without the configured rate limit, which must not delay brokers. */
     ChannelHandler grpcPacing() {
         return pacing(new AcceptPace(ConnectionConfig.UNLIMITED), () -> false);
     }

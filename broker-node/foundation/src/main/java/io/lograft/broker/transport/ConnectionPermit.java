@@ -12,10 +12,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The place of one connection at a broker's {@link ConnectionAdmission}, with its leases of memory. These count for the client's
- * address until it signs in, and for its first user from then on. A broker's connection has no limits on memory, because
- * replication must go on when clients are refused. If it has shown no certificate, its memory counts in {@link
- * io.lograft.broker.budget.UnverifiedMemory}. Safe for use by several threads.
+ * One connection's slot in the broker's {@link ConnectionAdmission}, with its memory leases. These are charged to the
+ * client's address until it authenticates, and to its first user afterwards.
+ *
+ * <p>A broker's connection has no memory limits, because replication must continue while clients are rejected. If it
+ * has presented no certificate, its memory is charged to {@link io.lograft.broker.budget.UnverifiedMemory}.
+ * Thread-safe.
  */
 public final class ConnectionPermit {
     private static final AttributeKey<ConnectionPermit> KEY = AttributeKey.valueOf("permit");
@@ -28,7 +30,10 @@ public final class ConnectionPermit {
     private volatile boolean isSettled;
     private volatile boolean isBroker;
     private volatile boolean isUnverified;
-    /** A claim that found no room must not pass for a proof later. */
+    /**
+     * Whether the connection has claimed to be a broker without proof. Even if that claim was not admitted, it must not
+     * count as verified later.
+     */
     private volatile boolean hasClaimed;
 
     private boolean hasLimits = true;
@@ -44,7 +49,7 @@ public final class ConnectionPermit {
         channel.closeFuture().addListener(closed -> endLeases());
     }
 
-    /** Empty for a connection that no admission has seen. */
+    /** Returns a connection's permit, or empty if it has not passed admission. */
     public static Optional<ConnectionPermit> of(Channel connection) {
         return Optional.ofNullable(connection.attr(KEY).get());
     }
@@ -67,7 +72,7 @@ public final class ConnectionPermit {
         return refusal;
     }
 
-    /** The connection is known to be a broker's. */
+    /** Admits the connection as that of a verified broker. */
     public void signInBroker() {
         if (!isBroker && !hasClaimed && admission.signInBroker(this)) {
             isBroker = true;
@@ -76,7 +81,7 @@ public final class ConnectionPermit {
         }
     }
 
-    /** The connection claims to be a broker's, and nothing proves it. */
+    /** Admits a connection that claims to be a broker's without proof. */
     public void signInUnverified() {
         hasClaimed = true;
         if (!isBroker && admission.signInUnverified(this)) {
@@ -95,13 +100,13 @@ public final class ConnectionPermit {
         lease.divertTo(bytes -> admission.countUnverified(this, bytes));
     }
 
-    /** The connection is carried to the gRPC port, where it gets another permit. */
+    /** Marks the connection as proxied to the gRPC port, where it gets another permit. */
     void carried() {
         isSettled = true;
         admission.carry(this);
     }
 
-    /** Closes the connection once the answers under way are sent. */
+    /** Closes the connection after its pending responses are sent. */
     public void close() {
         Closings.soon(channel);
     }

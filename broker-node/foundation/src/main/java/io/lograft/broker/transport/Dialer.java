@@ -7,12 +7,15 @@ import io.grpc.ManagedChannel;
 public interface Dialer {
     ManagedChannel channel(String host, int port);
 
-    /** For relayed calls, whose clients may not read: the windows of its channels grow only within a budget. */
+    /**
+     * Returns a dialer for relayed calls. Their clients may not read, so its flow-control windows grow only within a
+     * budget.
+     */
     default Dialer forRelays() {
         return this;
     }
 
-    /** For heartbeats: its channels use a thread that writes no log, so no disk holds them up. */
+    /** Returns a dialer for heartbeats. Its channels use a thread that writes no log, so no disk can block them. */
     default Dialer undisturbed() {
         return this;
     }

@@ -15,14 +15,14 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /**
- * Lets gRPC clients in by a port of another protocol. People give the one address that they know to all their tools,
- * and behind a mapped port it may be the only one that they reach. A connection that begins as HTTP/2 does is carried
- * byte by byte to the port for gRPC; any other stays where it is.
+ * Detects gRPC clients that connect to a Kafka port, and proxies them to the gRPC port. Users give one address to all
+ * their tools, and behind a port mapping it may be the only reachable one. A connection that does not start like HTTP/2
+ * is left alone.
  *
- * <p>A client gets a second chance right after it has signed in by SASL, and is that user at the gRPC port then. Kafka's
- * commands need this, because they call gRPC with the settings of a Kafka client.
+ * <p>The check is repeated right after SASL authentication, and the client then keeps that user at the gRPC port. The
+ * Kafka-compatible commands need this, because they call gRPC with the settings of a Kafka client.
  *
- * <p>In the pipeline of one connection, before the handlers of its protocol. Owned by: the connection's network loop.
+ * <p>Sits in the pipeline of one connection, before the protocol's handlers. Owned by: the connection's network loop.
  */
 public final class GrpcDetour extends ChannelInboundHandlerAdapter {
     private static final AttributeKey<GrpcDetour> FIRST = AttributeKey.valueOf("detour");
@@ -30,7 +30,7 @@ public final class GrpcDetour extends ChannelInboundHandlerAdapter {
     /** "PRI ", with which every HTTP/2 connection begins. */
     private static final int HTTP_2 = 0x50524920;
 
-    /** The extension by which the first message of TLS asks for HTTP/2 and nothing else. */
+    /** The ALPN extension with which a TLS ClientHello requests only HTTP/2. */
     private static final byte[] ASKS_FOR_HTTP_2 = {0, 16, 0, 5, 0, 3, 2, 'h', '2'};
 
     private final ProxiedAddresses proxiedAddresses;
@@ -43,7 +43,7 @@ public final class GrpcDetour extends ChannelInboundHandlerAdapter {
         this.signedIn = signedIn;
     }
 
-    /** The detour for the first bytes after a sign-in. Empty for a connection that had none at its start. */
+    /** Returns a detector for the first bytes after authentication, or empty if the connection started without one. */
     public static Optional<ChannelHandler> after(Channel connection, Identity who) {
         return Optional.ofNullable(connection.attr(FIRST).get())
                 .map(first -> new GrpcDetour(first.proxiedAddresses, first.grpc, Optional.of(who)));
@@ -58,7 +58,7 @@ public final class GrpcDetour extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object message) {
         ChannelPipeline pipeline = context.pipeline();
         if (isGrpc((ByteBuf) message)) {
-            // The connection keeps the TLS that it has signed in over.
+            // The connection keeps the TLS session over which it authenticated.
             pipeline.toMap().values().stream()
                     .filter(handler -> handler != this && !(handler instanceof SslHandler))
                     .forEach(pipeline::remove);

@@ -55,9 +55,9 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
     public static final int MESSAGE_BYTES_MAX = 16 << 20;
 
     /**
-     * Greatest size of one that another broker answers with. A log may hold batches of up to 64 MiB that no client may
-     * send: from a time when they were taken, or from Kafka. One that did not fit would break the stream on which this
-     * broker follows all partitions of that leader, again and again.
+     * The largest response from another broker. A log may hold batches of up to 64 MiB, which were accepted earlier or
+     * came from Kafka, although no client may send them now. One that did not fit would repeatedly break the stream
+     * that replicates all partitions of that leader.
      */
     static final int ANSWER_BYTES_MAX = 80 << 20;
 
@@ -70,7 +70,9 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
     /** Tokens that name many groups are long. */
     private static final int HEADER_BYTES_MAX = 64 << 10;
 
-    /** gRPC's own pool frees a chunk of 2 MiB when it is empty, so each burst of batches would make and clear one anew. */
+    /**
+     * gRPC's own pool frees a 2 MiB chunk when it is empty, so each burst of batches would allocate and zero a new one.
+     */
     private static final ByteBufAllocator BUFFERS = ByteBufAllocator.DEFAULT;
 
     private final Optional<BrokerTls> tls;
@@ -94,7 +96,10 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
         this(threads, Optional.empty(), NettyChannelBuilder::usePlaintext, admission, lookInterval);
     }
 
-    /** The same for a broker that says who it is: by TLS where it demands that of others, else by a header. */
+    /**
+     * Starts the transport of a broker. It identifies itself to other brokers by TLS if it requires TLS itself, and
+     * otherwise by a header.
+     */
     public static GrpcTransport of(
             int threads, BrokerId self, SecurityMode mode, Optional<BrokerTls> tls, ConnectionAdmission admission) {
         Metadata word = new Metadata();
@@ -214,19 +219,22 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
         return admission;
     }
 
-    /** For a server that speaks another protocol than gRPC, on the same threads. */
+    /** Returns a bootstrap for a non-gRPC server on the same network threads. */
     public ServerBootstrap plainServer() {
         return new ServerBootstrap().group(eventLoops).channelFactory(serverSockets);
     }
 
     /**
-     * For the head of a new connection to such a server: carries it to this port where it is a gRPC client's.
+     * Returns the first pipeline handler for a connection to a non-gRPC server. It proxies gRPC clients to this
+     * address.
      */
     public ChannelHandler detour(InetSocketAddress grpc) {
         return new GrpcDetour(proxiedAddresses, grpc, Optional.empty());
     }
 
-    /** For HTTP, on a thread that writes no log, so that probes are answered while a disk hangs. */
+    /**
+     * Returns a bootstrap for HTTP, on a thread that writes no log, so that probes get a response while a disk hangs.
+     */
     public ServerBootstrap httpServer() {
         return new ServerBootstrap().group(httpLoop).channelFactory(serverSockets);
     }
@@ -240,9 +248,11 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
     }
 
     /**
-     * A channel to another broker; connects on first use, and again by itself. The caller shuts it down. A connection
-     * on which nothing is acknowledged any more ends after a few seconds (the kernel watches what was sent, pings watch
-     * an idle one): one that was cut would else be waited for as long as it was cut before.
+     * Returns a channel to another broker, which connects on first use and reconnects by itself. The caller shuts it
+     * down.
+     *
+     * <p>An unresponsive connection is closed after a few seconds: the kernel times out unacknowledged data, and pings
+     * check an idle connection. Otherwise recovery from a network outage could take as long again as the outage.
      */
     @Override
     public ManagedChannel channel(String host, int port) {

@@ -16,22 +16,28 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Calls to other brokers. Each is made once, and its future fails with the status of the call. {@link RoutedCall} is for
- * a question that must not wait for a broker that has stopped leading. For all threads.
+ * Makes unary gRPC calls to other brokers. A call is not retried, and its future fails with the call's status. Use
+ * {@link RoutedCall} for a request that must not wait for a broker that has lost its leadership. Thread-safe.
  */
 public interface PeerCalls {
-    /** The usual time for an answer out of memory. */
+    /** The timeout for a call that is served from memory. */
     long ANSWER_MS_MAX = 2_000;
 
-    /** Empty where the metadata know no such broker. */
+    /** Returns the channel to a broker, or empty if the metadata has no such broker. */
     Optional<? extends Channel> channelTo(BrokerId broker);
 
-    /** Asks as a part of the call that this thread serves, if any: for its caller, and no longer than it lasts. */
+    /**
+     * Calls a broker with the default timeout. If this thread is serving a call, the new one inherits its context and
+     * ends with it.
+     */
     default <Q, R> CompletableFuture<R> ask(BrokerId broker, MethodDescriptor<Q, R> method, Q request) {
         return ask(broker, method, request, ANSWER_MS_MAX);
     }
 
-    /** The same for an answer that takes longer. */
+    /**
+     * Calls a broker with this timeout. If this thread is serving a call, the new one inherits its context and ends
+     * with it.
+     */
     default <Q, R> CompletableFuture<R> ask(BrokerId broker, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
         Optional<? extends Channel> channel = channelTo(broker);
         if (channel.isEmpty()) {
@@ -60,7 +66,7 @@ public interface PeerCalls {
         return answer;
     }
 
-    /** Asks with this broker's own rights. The call outlives a client's call on whose thread it may begin. */
+    /** Calls with this broker's own permissions, independently of any client call that this thread is serving. */
     default <Q, R> CompletableFuture<R> askAsBroker(
             Destination destination, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
         Context served = Context.ROOT.attach();
@@ -79,7 +85,7 @@ public interface PeerCalls {
         }
     }
 
-    /** The refusal of a request that names no broker. */
+    /** Returns the error for a request that names an unknown broker. */
     static StatusRuntimeException unknown(int brokerId) {
         return GrpcErrors.exception(ErrorCode.UNKNOWN_BROKER, "no broker has registered as " + brokerId);
     }

@@ -11,9 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * A channel whose calls only one broker serves. Restarted containers can swap their IP addresses while DNS still has the
- * old ones, and gRPC would keep such a connection for ever. So this channel reconnects if another broker answers. Safe for
- * use by several threads.
+ * A gRPC channel to one specific broker, which reconnects if a different broker responds. Restarted containers can swap
+ * IP addresses while DNS still has the old ones, and gRPC would keep such a connection forever. Thread-safe.
  */
 final class PeerChannel extends ManagedChannel {
     private static final long RECONNECT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);

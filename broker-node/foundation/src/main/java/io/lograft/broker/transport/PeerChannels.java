@@ -12,8 +12,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * One channel for each other broker, at the address that the metadata name now. When a broker's address changes, its
- * old channel is shut down once it is asked for again. Safe for use by several threads.
+ * Caches one gRPC channel for each other broker, at its current address in the metadata. If the address changes, the
+ * old channel is shut down at the next lookup. Thread-safe.
  */
 public final class PeerChannels implements PeerCalls, AutoCloseable {
     /** Set this option for a call that wants to learn which process is at a broker's address. Any broker then answers it. */

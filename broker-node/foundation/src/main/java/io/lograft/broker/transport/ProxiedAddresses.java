@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The addresses of the gRPC clients that a {@link TcpProxy} brings from a Kafka listener. Without it they would all seem to
- * be at loopback, and pass rules for that host. Safe for use by several threads.
+ * Holds the original addresses of the gRPC clients that a {@link TcpProxy} forwards from a Kafka listener. Otherwise
+ * they would all appear to come from loopback, and match the ACLs for that host. Thread-safe.
  */
 public final class ProxiedAddresses {
     /** gRPC may still read a connection, and ask about it, after its proxy has closed it. */
@@ -28,8 +28,8 @@ public final class ProxiedAddresses {
     }
 
     /**
-     * The user who has signed in by SASL on that connection before it was carried here. Once it is closed, any program of
-     * this machine may get its port, so only an open one counts.
+     * Returns the user who authenticated by SASL before the connection was proxied. Only an open connection counts,
+     * because any local program may reuse the port of a closed one.
      */
     public Optional<Identity> userOf(InetSocketAddress remote, InetSocketAddress local) {
         return find(remote, local)

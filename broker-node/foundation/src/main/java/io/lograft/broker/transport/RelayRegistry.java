@@ -29,16 +29,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Relays calls to other brokers, for clients that cannot reach the address of each broker. A call of the method
- * {@code relay.<broker id>.<service>/<method>} is passed on, message by message and without decoding, to that broker's
- * {@code <service>/<method>}; only the services of clients are relayed, and a relayed call is never relayed again.
- * Flow control holds end to end: a message is asked for only once the one before it has been passed on.
+ * Relays gRPC calls to other brokers, for clients that cannot reach every broker's address.
  *
- * <p>Methods that no such service has are unknown here, too, and the descriptors of the others are made once, whichever
- * broker a call is for: interceptors keep something for each descriptor that they meet.
+ * <p>A call of {@code relay.<broker id>.<service>/<method>} is forwarded to that broker's {@code <service>/<method>},
+ * message by message and without decoding. Only client services are relayed, and a relayed call is never relayed again.
+ * Flow control holds end to end: a message is requested only after the previous one has been forwarded.
+ *
+ * <p>Other methods are unknown here. Each method's descriptor is created once for all target brokers, because
+ * interceptors keep state for each descriptor.
  */
 public final class RelayRegistry extends HandlerRegistry {
-    /** Of the names of relayed methods. */
+    /** The prefix of relayed method names. */
     public static final String PREFIX = "relay.";
 
     private static final Pattern NAME = Pattern.compile("relay\\.(\\d{1,9})\\.(lograft\\..+)");

@@ -11,9 +11,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * The memory of one relayed stream whose client does not read. The other broker goes on sending until HTTP/2's window is
- * full. gRPC does not tell how much has come, so the whole first window counts. {@link WindowMemory} covers its growth.
- * Safe for use by several threads.
+ * Charges the memory of one relayed gRPC stream whose client does not read. The target broker keeps sending until the
+ * HTTP/2 window is full. gRPC does not report how much has arrived, so the whole initial window is charged.
+ * {@link WindowMemory} covers its growth. Thread-safe.
  */
 final class RelayWindow {
     /** Every large message makes its stream wait for a moment, also if the client reads at once. */
@@ -61,7 +61,7 @@ final class RelayWindow {
         waitsEnded++;
     }
 
-    /** Counts a refusal, and returns the end of its call. */
+    /** Counts a rejection, and returns the BUSY error that ends the call. */
     private StatusRuntimeException refusal() {
         return GrpcErrors.exception(
                 refusals.refuse(Limit.RELAYED_RESPONSES, tenant + " leaves too many relayed streams unread"));

@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * One relayed call: what comes in on either side goes out on the other, and the next message is asked for only when
- * the other side takes more. Callbacks of the two sides come on different network threads; each sends on the opposite
- * call only, so neither call is sent on by two threads.
+ * Forwards the messages of one gRPC call between a client and another broker. The next message is requested only when
+ * the other side is writable. The callbacks of the two sides run on different network threads, but each sends only on
+ * the opposite call, so no call has two sending threads.
  */
 final class RelayedCall {
     private final ServerCall<byte[], byte[]> client;

@@ -9,8 +9,9 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * Counts the fields of a request before it is decoded. A field of two bytes can become an object of fifty, so the size
- * of a request does not bound its memory. Strings and bytes are skipped, not copied. For one thread, once.
+ * Rejects a protobuf request with too many fields, before it is decoded. A two-byte field can become a fifty-byte
+ * object, so a request's size does not limit its memory. Strings and bytes are skipped, not copied. Each instance is
+ * used once, by one thread.
  */
 final class RequestFields {
     /** Enough for ten fields in each of the 100,000 items that a list may have. */

@@ -21,12 +21,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Ends a call with INVALID_REQUEST where a request is no message of its method. Without it gRPC ends such a call as a
- * fault of the server that has no code (UNKNOWN), as the failure of a decoder reaches no interceptor. So the decoder
- * hands a failure on in place of the message; good messages are passed as they are, without a copy.
+ * Fails a gRPC call with INVALID_REQUEST if a request cannot be decoded. gRPC itself would report a server fault
+ * (UNKNOWN), and decoder failures reach no interceptor. So the decoder passes on a failure marker instead of the
+ * message. Valid messages are not copied.
  *
- * <p>A service that has ended a call hears no more of what its client sends: what was on its way by then would have it
- * end the call a second time, which gRPC takes for a fault of ours. Safe for use by several threads.
+ * <p>It also drops client messages once the service has ended the call. A message still in flight would make the
+ * service end it twice, which gRPC treats as a server bug. Thread-safe.
  */
 public final class RequestGuard {
     /** A request of this size cannot have too many fields. */
@@ -37,7 +37,7 @@ public final class RequestGuard {
 
     private RequestGuard() {}
 
-    /** The same service, guarded. */
+    /** Wraps every method of a service with the guard. */
     public static ServerServiceDefinition around(ServerServiceDefinition service) {
         ServiceDescriptor original = service.getServiceDescriptor();
         ServiceDescriptor.Builder descriptor =
@@ -81,7 +81,7 @@ public final class RequestGuard {
             }
         }
 
-        /** The same bytes, once their fields are counted. */
+        /** Checks the field count, and returns a stream of the same bytes. */
         private InputStream checked(InputStream stream) throws IOException {
             if ((stream instanceof KnownLength && stream.available() <= UNCOUNTED_BYTES_MAX)
                     || !(original instanceof MethodDescriptor.PrototypeMarshaller<Q> proto
@@ -99,10 +99,7 @@ public final class RequestGuard {
         }
     }
 
-    /**
-     * Passes events on until a message is malformed, when the service is told that the client is gone, or the call is
-     * over.
-     */
+    /** Forwards events until the call is over. After a malformed message, the service sees a cancellation. */
     private static final class Outer<Q, R> extends ServerCall.Listener<Object> {
         private final Inner<Q, R> call;
         private final ServerCall.Listener<Q> service;
@@ -180,7 +177,7 @@ public final class RequestGuard {
             return isEnded;
         }
 
-        /** True once nothing that the client sends matters any more, though it may be on its way still. */
+        /** Returns whether the call has ended, so that client messages still in flight are ignored. */
         boolean isOver() {
             return isEnded || isClosed;
         }

@@ -3,8 +3,8 @@ package io.lograft.broker.transport;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Follows the requests of one gRPC call through its DATA frames, to tell how much memory they hold and how long the
- * client has kept the broker waiting. A request is a flag byte, four bytes of size, and that many bytes. Pure.
+ * Tracks the requests of one gRPC call through its HTTP/2 DATA frames, to measure their memory and how long the client
+ * has kept the broker waiting. A request is a flag byte, a four-byte size, and that many bytes. Pure.
  */
 final class RequestProgress {
     /** Larger requests have a pool of their own. */
@@ -54,7 +54,7 @@ final class RequestProgress {
         hasEnded = true;
     }
 
-    /** So many of the bytes that came have not been asked for by the call's service. */
+    /** Records how many of the received bytes the call's service has not read yet. */
     void unread(int bytes) {
         long now = Math.min(heldBytes, Math.max(bytes, prefixRead + bodyRead));
         heldFrames = now == 0 ? 0 : Math.ceilDiv(heldFrames * now, heldBytes);
@@ -79,8 +79,8 @@ final class RequestProgress {
     }
 
     /**
-     * Returns at how many looks the broker has been waiting for the same request. A look does not count while bytes are
-     * unread, because flow control may then keep the client from sending.
+     * Returns for how many ticks the broker has been waiting for the same request. A tick does not count while bytes
+     * are unread, because flow control may then keep the client from sending.
      */
     int look(int unreadBytes) {
         unread(unreadBytes);

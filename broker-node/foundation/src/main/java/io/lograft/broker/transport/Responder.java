@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends a gRPC call that has one response, with that response or with a {@link Failure}. Work refuses a call by throwing
- * a {@link RefusedException} or a status. If the client has gone meanwhile, gRPC drops the answer. For all threads.
+ * Completes a unary gRPC call with its response or a {@link Failure}. A handler rejects a call by throwing a
+ * {@link RefusedException} or a status. If the client has cancelled meanwhile, gRPC drops the response. Thread-safe.
  */
 public final class Responder {
     private static final Logger LOG = LoggerFactory.getLogger(Responder.class);
@@ -37,7 +37,10 @@ public final class Responder {
         serve(client, work, Responder::unforeseen);
     }
 
-    /** The same, where {@code otherwise} words each other failure that is no refusal. */
+    /**
+     * Starts the work, and responds when it ends. An {@link IllegalArgumentException} means a malformed request, and
+     * {@code otherwise} maps unexpected failures.
+     */
     public static <R> void serve(
             StreamObserver<R> client, Supplier<CompletableFuture<R>> work, Function<Throwable, Failure> otherwise) {
         answerLater(
@@ -48,12 +51,12 @@ public final class Responder {
                         : otherwise.apply(thrown));
     }
 
-    /** Answers when the work on a well-formed request ends. */
+    /** Responds when the future completes. The request must already be validated. */
     public static <R> void answerLater(StreamObserver<R> client, CompletableFuture<R> later) {
         answerLater(client, later, Responder::unforeseen);
     }
 
-    /** The same, where {@code otherwise} words each failure that is no refusal. */
+    /** Responds when the future completes. {@code otherwise} maps any failure that is not a deliberate rejection. */
     public static <R> void answerLater(
             StreamObserver<R> client, CompletableFuture<R> later, Function<Throwable, Failure> otherwise) {
         var unused = later.whenComplete((response, thrown) -> {

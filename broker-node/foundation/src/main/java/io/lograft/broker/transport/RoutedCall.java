@@ -19,12 +19,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * One call with questions for a broker that leads or coordinates something. A broker that hangs delays a question no
- * longer than it keeps that role. Each question that it leaves unanswered is refused with UNAVAILABLE. The time is that
- * of the loop's clock, which may be a simulated one. For all threads.
+ * One gRPC call that carries several requests to a partition leader or coordinator. A request stops waiting as soon as
+ * that broker loses the role, so a hung broker cannot delay it further. Requests without a response fail with
+ * UNAVAILABLE. Timeouts use the loop's clock, which may be simulated. Thread-safe.
  *
- * @param questions all of them have {@code broker} as their destination at first
- * @param refusal turns a failure into an answer
+ * @param questions the requests, all initially routed to {@code broker}
+ * @param refusal turns a failure into a result
  */
 public record RoutedCall<A>(EventLoop loop, BrokerId broker, List<Awaited<A>> questions, Function<Failure, A> refusal) {
     private static final long WATCH_MS = 250;
@@ -32,10 +32,13 @@ public record RoutedCall<A>(EventLoop loop, BrokerId broker, List<Awaited<A>> qu
     /** Longer than a coordinator holds a request, a leader loads a queue, or either waits for a commit. */
     private static final long ANSWER_WITHIN_MS = 8_000;
 
-    /** A question's answer. {@code route} tells which broker can give it, by the metadata of the moment. */
+    /**
+     * The future result of one request. {@code route} returns the broker that can serve it according to the current
+     * metadata.
+     */
     public record Awaited<A>(Supplier<Destination> route, CompletableFuture<A> answer) {}
 
-    /** Makes the call. {@code responses} completes the questions that each response answers. */
+    /** Makes the call. {@code responses} must complete the requests that each response covers. */
     public <Q, R> void start(PeerCalls peers, MethodDescriptor<Q, R> method, Q request, Consumer<R> responses) {
         Optional<? extends Channel> channel = peers.channelTo(broker);
         if (channel.isEmpty()) {

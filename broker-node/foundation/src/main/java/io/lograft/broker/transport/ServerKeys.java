@@ -15,13 +15,13 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 
 /**
- * Chooses for each handshake between the broker's own certificate and the public one, by the host that the client has
- * dialled (SNI). Safe for use by several threads.
+ * Chooses between the broker's cluster certificate and its public one in each TLS handshake, by the host name that the
+ * client requests (SNI). Thread-safe.
  */
 final class ServerKeys extends X509ExtendedKeyManager {
     private static final String PUBLIC_ALIAS = "public-";
 
-    /** The certificate for a host that both name. */
+    /** Which certificate to use for a host that both cover. */
     enum Preference {
         /** For gRPC, where brokers and the SDK trust {@code ca.crt} alone. */
         OWN,

@@ -42,7 +42,7 @@ public final class ServerPort implements AutoCloseable {
         return ((InetSocketAddress) listening.localAddress()).getPort();
     }
 
-    /** Its connections stay open. */
+    /** Stops listening, and leaves the existing connections open. */
     public void stopAccepting() {
         listening.close().awaitUninterruptibly();
     }
@@ -52,7 +52,7 @@ public final class ServerPort implements AutoCloseable {
         connections.close();
     }
 
-    /** Closes its connections, too. */
+    /** Stops listening, and closes all connections. */
     @Override
     public void close() {
         stopAccepting();

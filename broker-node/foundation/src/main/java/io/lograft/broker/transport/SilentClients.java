@@ -15,17 +15,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes the connection of a client that has promised heartbeats and sends nothing, so that a frozen worker loses its
- * records. Any bytes count, also gRPC's pings, which some clients send while their application is blocked. The broker does
- * not ping every client, because a busy one with a single thread could not answer.
+ * Closes the gRPC connection of a client that has opted in to heartbeats and then sends nothing, so that a frozen queue
+ * worker loses its records.
+ *
+ * <p>Any bytes count, including the gRPC pings that some clients send while their application is blocked. The broker
+ * does not ping every client, because a busy single-threaded one could not respond.
  *
  * <p>Owned by: the connection's network loop.
  */
 final class SilentClients extends Http2FrameListenerDecorator {
-    /** The header with which a call makes the promise. */
+    /** The header with which a call opts in to heartbeats. */
     static final String HEADER = "lograft-heartbeats";
 
-    /** Looks are counted instead of time, so that a pause of the broker itself is not taken for silence. */
+    /** Ticks are counted instead of time, so that a pause of the broker itself is not mistaken for silence. */
     private static final int SILENT_LOOKS_MAX = 30;
 
     private static final Logger LOG = LoggerFactory.getLogger(SilentClients.class);

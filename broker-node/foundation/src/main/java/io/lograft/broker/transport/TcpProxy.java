@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Carries a connection byte by byte from a Kafka listener to the gRPC port, from its first bytes on. gRPC's server cannot
- * take over a connection that another server has accepted. Each side is read while the other takes more, so the slower one
- * sets the pace. Last in the pipeline of one connection. Owned by: its network loop.
+ * Proxies a connection from a Kafka listener to the gRPC port, because gRPC's server cannot adopt a connection that
+ * another server has accepted. Each side is read only while the other is writable. It is the last handler in the
+ * connection's pipeline. Owned by: the connection's network loop.
  */
 final class TcpProxy extends ChannelInboundHandlerAdapter {
     private final ProxiedAddresses proxiedAddresses;

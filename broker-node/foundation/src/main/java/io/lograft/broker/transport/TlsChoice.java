@@ -16,12 +16,12 @@ import javax.net.ssl.SSLException;
  * @param suites empty for all that HTTP/2 allows
  */
 public record TlsChoice(List<String> versions, List<String> suites) {
-    /** Throws IllegalArgumentException if the text names no version that is served. */
+    /** Parses a list of TLS versions. Throws IllegalArgumentException if none is supported. */
     public static List<String> versionsIn(String text) {
         return among(List.of("TLSv1.3", "TLSv1.2"), text);
     }
 
-    /** The same for suites. */
+    /** Parses a list of cipher suites. Throws IllegalArgumentException if none is supported. */
     public static List<String> suitesIn(String text) {
         return among(Http2SecurityUtil.CIPHERS, text);
     }

@@ -8,20 +8,23 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** The budget for the grown windows of streams that a broker may leave unread. Safe for use by several threads. */
+/**
+ * Limits the memory by which HTTP/2 flow-control windows may grow, for streams that the broker may leave unread.
+ * Thread-safe.
+ */
 final class WindowMemory {
     private static final Tenant RELAYS = new Tenant("relayed streams");
 
     private final Pool pool = new Pool(MemoryUse.GROWN_WINDOWS.bytesOfThisProcess());
 
-    /** For the requests of one connection. Its tenant is asked for when a window first grows. */
+    /** Returns the account for one connection's requests. Its tenant is looked up when a window first grows. */
     LinkWindows.Memory ofConnection(Supplier<Tenant> tenant) {
         return new Leased(tenant);
     }
 
     /**
-     * For the responses of relayed calls. HTTP/2 does not learn when the rest of an ended stream is read, so that counts
-     * until no relayed stream waits for its client.
+     * Returns the account for the responses of relayed calls. HTTP/2 does not report when the rest of an ended stream
+     * is read, so that stays charged until no relayed stream is waiting for its client.
      */
     LinkWindows.Memory ofRelays(Pool waitingStreams, ScheduledExecutorService timers) {
         return new Leased(() -> RELAYS) {

@@ -1,7 +1,7 @@
 /**
- * How the broker's gRPC servers and channels are made ({@link io.lograft.broker.transport.GrpcTransport}), how a call is
- * answered ({@link io.lograft.broker.transport.Responder}), how other brokers are asked ({@link
- * io.lograft.broker.transport.PeerCalls}, {@link io.lograft.broker.transport.RoutedCall}), and the relay that lets a
- * client reach every broker through any one of them. Knows gRPC and addresses, nothing of logs or topics.
+ * The broker's network layer. {@link io.lograft.broker.transport.GrpcTransport} creates gRPC servers and channels,
+ * {@link io.lograft.broker.transport.Responder} completes calls, and {@link io.lograft.broker.transport.PeerCalls} and
+ * {@link io.lograft.broker.transport.RoutedCall} call other brokers. A relay lets a client reach every broker through
+ * any one of them. This package knows gRPC and addresses, but nothing of logs or topics.
  */
 package io.lograft.broker.transport;

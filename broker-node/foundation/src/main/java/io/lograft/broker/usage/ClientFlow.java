@@ -2,11 +2,11 @@ package io.lograft.broker.usage;
 
 import io.lograft.wire.ClientWeight;
 
-/** What a client has asked of a broker: amounts, or amounts per second. */
+/** A client's requests, bytes and throttle time at one broker, as totals or as rates per second. */
 public record ClientFlow(double requests, double receivedBytes, double sentBytes, double throttledMs) {
     static final ClientFlow NONE = new ClientFlow(0, 0, 0, 0);
 
-    /** A rate has covered 63 % of a change after this time, like the rates of topics. */
+    /** The time constant of the moving average, as for topics: a rate reflects 63 % of a change after this time. */
     private static final double MEMORY_MS = 15_000;
 
     ClientFlow plus(ClientFlow other) {
@@ -17,7 +17,7 @@ public record ClientFlow(double requests, double receivedBytes, double sentBytes
                 throttledMs + other.throttledMs);
     }
 
-    /** These rates, after so much was counted in so much time. */
+    /** Returns these rates, updated with the amounts counted in the elapsed time. */
     ClientFlow after(ClientFlow counted, long passedMs) {
         double kept = Math.exp(-passedMs / MEMORY_MS);
         return times(kept).plus(counted.times((1 - kept) * 1_000 / Math.max(1, passedMs)));

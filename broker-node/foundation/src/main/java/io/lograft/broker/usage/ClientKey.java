@@ -1,17 +1,17 @@
 package io.lograft.broker.usage;
 
-/** What tells one client from another. */
+/** Identifies a client in usage statistics by its user, client id, protocol and host. */
 public record ClientKey(String user, String clientId, String protocol, String host) {
     public static final String KAFKA = "kafka";
     public static final String GRPC = "grpc";
     public static final String REST = "rest";
 
-    /** Stands for all users, client ids or hosts for which there is no room. */
+    /** The placeholder for users, client ids or hosts beyond the limits. */
     public static final String OTHER = "(other)";
 
     private static final int TEXT_LENGTH_MAX = 128;
 
-    /** Clients choose their ids, which may be 32 KiB long. */
+    /** Truncates a client-supplied text. A client id may be 32 KiB long. */
     public static String shortened(String text) {
         if (text.length() <= TEXT_LENGTH_MAX) {
             return text;

@@ -11,13 +11,14 @@ import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
 /**
- * The clients of one broker, with their rates. A client's rates outlive its connections, so a client that reconnects for
- * each request is seen too.
+ * Tracks the request and byte rates of one broker's clients. A client's rates outlive its connections, so one that
+ * reconnects for each request is seen too.
  *
- * <p>Beyond {@link #CLIENTS_MAX} the lightest clients are merged: first those of one user and host, then all. So a busy
- * client keeps its name among any number of others, and a client that keeps changing its id is named by user and host.
+ * <p>Beyond {@link #CLIENTS_MAX}, the least active clients are merged: first those of one user and host, then all. So a
+ * busy client keeps its name among any number of others, and a client that keeps changing its id is named by user and
+ * host.
  *
- * <p>Safe for use by several threads. Requests and new connections never wait for the ledger's lock.
+ * <p>Thread-safe. Requests and new connections never wait for this object's lock.
  */
 public final class ClientLedger {
     static final int CLIENTS_MAX = 1_000;
@@ -39,7 +40,7 @@ public final class ClientLedger {
     private final Set<ClientMeter> meters = ConcurrentHashMap.newKeySet();
     private final ClientSeries series = new ClientSeries();
 
-    /** Their flows are rates. */
+    /** The clients, with their rates per second. */
     private Map<ClientKey, Client> clients = Map.of();
 
     private long sampledMs;
@@ -55,7 +56,7 @@ public final class ClientLedger {
         return meter;
     }
 
-    /** To be called about once a second. */
+    /** Updates the rates from the meters. Call about once a second. */
     public synchronized void sample(long nowMs) {
         long passedMs = nowMs - sampledMs;
         sampledMs = nowMs;
@@ -77,7 +78,7 @@ public final class ClientLedger {
         series.add(counted.values(), next.values(), nowMs);
     }
 
-    /** The flows of the result are amounts. */
+    /** Returns each client's amounts since the last sample. */
     private Map<ClientKey, Client> sampleMeters(long passedMs) {
         Map<ClientKey, Client> counted = new HashMap<>();
         for (Iterator<ClientMeter> all = meters.iterator(); all.hasNext(); ) {
@@ -112,12 +113,12 @@ public final class ClientLedger {
         }
     }
 
-    /** As of the last sample. Their flows are rates. */
+    /** Returns the clients with their rates, as of the last sample. */
     public synchronized List<Client> clients() {
         return List.copyOf(clients.values());
     }
 
-    /** The busiest first. */
+    /** Returns the open connections, busiest first. */
     public synchronized List<Connection> connections() {
         return meters.stream()
                 .filter(meter -> !meter.isClosed())
@@ -127,7 +128,7 @@ public final class ClientLedger {
                 .toList();
     }
 
-    /** In the text format of Prometheus. */
+    /** Returns the client metrics in the Prometheus text format. */
     public synchronized String metrics() {
         return series.metrics();
     }

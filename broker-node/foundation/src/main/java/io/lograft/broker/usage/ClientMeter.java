@@ -4,7 +4,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** The counters of one client on one connection. Counted on any thread, and sampled by the {@link ClientLedger}. */
 public final class ClientMeter {
-    /** For brokers, and for requests that count elsewhere. */
+    /** A meter that is never reported, for brokers and for requests that are counted elsewhere. */
     public static final ClientMeter UNCOUNTED =
             new ClientMeter(new ClientKey("", "", "", ""), 0, ClientSoftware.UNKNOWN, 0);
 
@@ -18,7 +18,7 @@ public final class ClientMeter {
     private final AtomicLong throttledMs = new AtomicLong();
     private volatile boolean isClosed;
 
-    /** Guarded by the ledger. */
+    /** Guarded by the {@link ClientLedger}. */
     private ClientFlow rates = ClientFlow.NONE;
 
     ClientMeter(ClientKey key, int port, ClientSoftware software, long sinceMs) {

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The metrics by user and client id, with a limit on their number. A client without a series of its own counts for its
- * user's other ids, or else for all other users. So nothing is lost, and no counter falls.
+ * The Prometheus metrics by user and client id, with a limit on the number of series. A client without its own series
+ * is counted under its user's other ids, or else under all other users. So nothing is lost, and no counter decreases.
  *
- * <p>Each new series costs Prometheus memory for hours. So a series is given up only if it has long been idle, or for
- * a much busier client, and that happens rarely. Guarded by the {@link ClientLedger}.
+ * <p>Each new series costs Prometheus memory for hours. So a series is dropped only if it has long been idle or,
+ * rarely, for a much busier client. Guarded by the {@link ClientLedger}.
  */
 final class ClientSeries {
     static final int NAMED_MAX = 100;

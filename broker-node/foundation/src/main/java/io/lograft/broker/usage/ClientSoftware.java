@@ -2,7 +2,7 @@ package io.lograft.broker.usage;
 
 import java.util.Objects;
 
-/** A client's library, as it names itself. Either part may be empty. */
+/** The name and version of a client's library, as the client reports them. Either may be empty. */
 public record ClientSoftware(String name, String version) {
     public static final ClientSoftware UNKNOWN = new ClientSoftware("", "");
 

@@ -4,14 +4,14 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The meters of one connection. Nearly every connection has one user and one client id, whose meter is found by two
- * comparisons. Both protocols allow another id in each request, so the number of meters is limited. Safe for use by
- * several threads.
+ * Holds the {@link ClientMeter} of each user and client id on one connection. Nearly every connection has just one,
+ * which is found with two comparisons. The number is limited, because both protocols allow another id in each request.
+ * Thread-safe.
  */
 public final class ConnectionMeters {
     static final int IDS_MAX = 8;
 
-    /** A proxy may sign in as another user in each gRPC call. */
+    /** A proxy may authenticate as another user in each gRPC call. */
     private static final int METERS_MAX = 64;
 
     private record Last(String user, String clientId, ClientMeter meter) {}
@@ -37,7 +37,7 @@ public final class ConnectionMeters {
         return !software.name().isEmpty();
     }
 
-    /** Counts for the meters that are created from now on. */
+    /** Sets the client software for the meters that are created from now on. */
     public void uses(ClientSoftware named) {
         software = named;
     }
@@ -53,7 +53,7 @@ public final class ConnectionMeters {
 
     private synchronized ClientMeter find(String user, String clientId) {
         if (isClosed) {
-            // A sign-in may finish after its connection has ended, and nothing would close a new meter.
+            // Authentication may finish after the connection has ended, and nothing would close a new meter.
             return ClientMeter.UNCOUNTED;
         }
         ClientKey key = new ClientKey(user, ClientKey.shortened(clientId), protocol, host);

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The count, errors and times of each kind of request that has been used. Safe for use by several threads. */
+/** Records the count, errors and latency of each request type that clients have used. Thread-safe. */
 public final class RequestMeters {
     /** Above the greatest key of a Kafka request. */
     private static final int KAFKA_KEYS = 256;
@@ -58,17 +58,19 @@ public final class RequestMeters {
         return kafka.get(key);
     }
 
-    /** Only for methods that the broker serves, so that clients cannot add series. */
+    /**
+     * Returns the meters of a gRPC method. Pass only methods that the broker serves, so that clients cannot add series.
+     */
     public Kind ofGrpc(String method) {
         return grpc.computeIfAbsent(method, name -> new Kind(ClientKey.GRPC, name));
     }
 
-    /** The same for a route of the {@code rest://} listener. */
+    /** Returns the meters of a route of the {@code rest://} listener. Pass only routes that exist. */
     public Kind ofRest(String route) {
         return rest.computeIfAbsent(route, name -> new Kind(ClientKey.REST, name));
     }
 
-    /** In the text format of Prometheus. */
+    /** Returns the request metrics in the Prometheus text format. */
     public String metrics() {
         MetricFamily counts = new MetricFamily(Metric.REQUESTS);
         MetricFamily errors = new MetricFamily(Metric.REQUEST_ERRORS);

@@ -13,10 +13,13 @@ import io.lograft.client.Access;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The changes of users, ACLs and quotas. */
+/** Handles the web console's requests that change users, roles, ACLs and quotas. */
 record AccessActions(Visit visit) {
 
-    /** Refuses a name that has a password, whose clients would be shut out by a new one. */
+    /**
+     * Creates a user. It rejects a name that already has a password, because a new one would lock out that user's
+     * clients.
+     */
     void createUser() {
         String user = user();
         if (access().entries().stream()

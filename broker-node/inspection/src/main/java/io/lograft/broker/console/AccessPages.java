@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The JSON of the pages about users, ACLs and quotas. */
+/** Builds the JSON for the web console's pages of users, ACLs and quotas. */
 record AccessPages(Visit visit) {
     record UserList(
             @Json.Flat Paged<AccessJson.User> page,

@@ -18,7 +18,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The JSON of a broker's page. What the cluster knows of the broker is shown also while the broker does not answer. */
+/**
+ * Builds the JSON for a broker's page in the web console. It shows the cluster's view of the broker even if the broker
+ * does not respond.
+ */
 record BrokerPages(Visit visit) {
 
     record BrokerPage(
@@ -32,7 +35,7 @@ record BrokerPages(Visit visit) {
 
     record Absence(String reason, Optional<Instant> sinceMs, Optional<Long> ageMs) {}
 
-    /** What only the broker itself knows. */
+    /** The details that only the broker itself can report. */
     record OwnView(List<Directory> directories, List<Operations.Setting> settings, Optional<BrokerProcess> process) {}
 
     record Directory(String path, String state, int replicaCount, long sizeBytes, long usableBytes, long totalBytes) {}
@@ -74,7 +77,10 @@ record BrokerPages(Visit visit) {
                 silence);
     }
 
-    /** The controller's time stands in if the answering broker has started since. */
+    /**
+     * Returns why and since when a broker is fenced or draining. It falls back on the controller's time if the
+     * responding broker started later.
+     */
     private Optional<Absence> absence(int id, Optional<Instant> downSince) {
         return visit.admin().describeFencing().stream()
                 .filter(fencing -> fencing.brokerId() == id)

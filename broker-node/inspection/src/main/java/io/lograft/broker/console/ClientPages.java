@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
-/** The JSON of the page about clients, the busiest first. */
+/** Builds the JSON for the web console's list of clients, the busiest first. */
 record ClientPages(Visit visit) {
 
     record ClientList(

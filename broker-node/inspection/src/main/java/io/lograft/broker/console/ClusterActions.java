@@ -8,9 +8,11 @@ import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.util.List;
 
-/** The changes of brokers, of their votes, and of moves. */
+/**
+ * Handles the web console's requests that drain, replace or remove brokers, change voters, and cancel reassignments.
+ */
 record ClusterActions(Admin admin, Query query) {
-    /** A request holds one of the console's few turns while it waits. */
+    /** Limits the wait, during which a request holds one of the console's few slots. */
     static final Duration WAIT_MAX = Duration.ofSeconds(20);
 
     ClusterActions(Visit visit) {

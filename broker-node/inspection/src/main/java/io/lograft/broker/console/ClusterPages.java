@@ -14,7 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The JSON of the pages about the cluster as a whole, and events. */
+/** Builds the JSON for the web console's cluster overview, health, balance and event pages. */
 record ClusterPages(Admin admin, Query query) {
     record ClusterPage(
             String clusterId,
@@ -27,7 +27,7 @@ record ClusterPages(Admin admin, Query query) {
             List<Integer> silentBrokers,
             List<ClusterJson.Broker> brokers) {}
 
-    /** Without a status for a cluster that cannot heal yet, or has no controller. */
+    /** The balance page. Its status is empty if the cluster does not support healing yet, or has no controller. */
     record BalancePage(List<String> sentences, Optional<BalanceJson> status) {}
 
     record Health(List<String> troubles) {}
@@ -62,7 +62,7 @@ record ClusterPages(Admin admin, Query query) {
         return new BalancePage(status.map(BalanceFindings::sentences).orElse(List.of()), status.map(BalanceJson::of));
     }
 
-    /** For the mark that every page has. */
+    /** Returns the data for the health indicator on every page. */
     Health health() {
         return new Health(HealthReport.ask(admin).troubles(Instant.now()));
     }

@@ -9,14 +9,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Decides which visitors may see the console, or make changes in it, without signing in. A page of another site runs in
- * the operator's browser, too, so the client's address alone says too little. Such a page can also point its own DNS
- * name at the broker, and then counts as the console's own: only the name in the request tells it apart. Pure.
+ * Decides which unauthenticated requests may view the web console, or make changes through it. The client's address is
+ * not enough, because other sites' pages run in the operator's browser too. With DNS rebinding such a page even counts
+ * as same-origin, and only the Host header reveals it. Pure.
  *
  * @param listenerHost as it is configured; empty for all interfaces
  * @param advertisedHost where clients reach this broker
- * @param allowedHosts further names of the console; {@code *} for any
- * @param takesRemoteChanges browsers on other machines may make changes, too
+ * @param allowedHosts further host names of the console; {@code *} for any
+ * @param takesRemoteChanges whether browsers on other machines may make changes too
  */
 public record ConsoleAccess(
         boolean isEnabled,
@@ -42,7 +42,10 @@ public record ConsoleAccess(
         return isForOthers && (isSafeName(request) || !isBrowser(request));
     }
 
-    /** A proxy on this machine speaks for browsers anywhere. */
+    /**
+     * Returns whether an unauthenticated request may make changes. A proxied request is not local, because its browser
+     * may be anywhere.
+     */
     boolean mayChange(WebRequest request) {
         if (takesRemoteChanges) {
             return isOwnName(request) || isListed(request) || isSafeName(request);
@@ -55,14 +58,20 @@ public record ConsoleAccess(
         return isLocal && isOwnName(request) && !isProxied;
     }
 
-    /** Browsers name the page that sends a POST. Behind a proxy that ends TLS, that page has https. */
+    /**
+     * Returns whether the Origin header of a POST names the console. Behind a TLS-terminating proxy, that origin has
+     * https.
+     */
     boolean isFromConsole(WebRequest request) {
         String origin = request.header("Origin").orElse("");
         return origin.equals("https://" + host(request))
                 || (!request.link().isEncrypted() && origin.equals("http://" + host(request)));
     }
 
-    /** Another page cannot read the answers to its GETs, but could keep the broker busy with searches. */
+    /**
+     * Returns whether another site's page sent the request. It could not read the response, but could keep the broker
+     * busy with searches.
+     */
     static boolean isFromOtherPage(WebRequest request) {
         return request.header("Sec-Fetch-Site")
                 .filter(site -> !site.equals("same-origin") && !site.equals("none"))
@@ -73,7 +82,10 @@ public record ConsoleAccess(
         return request.header("Host").orElse("");
     }
 
-    /** Scripts are served under any name. A page can change these headers, but cannot have the second left out. */
+    /**
+     * Returns whether a browser sent the request; scripts are served under any host name. A page can change these
+     * headers, but cannot omit the second.
+     */
     private static boolean isBrowser(WebRequest request) {
         return request.header("User-Agent").orElse("").startsWith("Mozilla/")
                 || request.header("Accept-Language").isPresent();
@@ -92,7 +104,7 @@ public record ConsoleAccess(
         return allowedHosts.stream().anyMatch(name(request)::equalsIgnoreCase);
     }
 
-    /** True if no stranger decides where the name points. */
+    /** Returns whether the host name is one that an outsider cannot rebind. */
     private boolean isSafeName(WebRequest request) {
         String name = name(request);
         return address(name).isPresent()

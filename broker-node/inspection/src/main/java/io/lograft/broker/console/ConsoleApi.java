@@ -8,17 +8,20 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** The table of the JSON below {@code /api/}. {@link ConsoleHandler} guards each entry, and audits each change. */
+/**
+ * The routing table of the web console's JSON API below {@code /api/}. {@link ConsoleHandler} checks access to each
+ * route, and audits each change.
+ */
 final class ConsoleApi {
-    /** By path, for GET. */
+    /** The GET routes, by path. */
     final Map<String, Route<?>> views = new LinkedHashMap<>();
-    /** By path, for POST. */
+    /** The POST routes, by path. */
     final Map<String, Route<?>> changes = new LinkedHashMap<>();
 
-    /** The type of the answer is named, because the pages' {@code answers.d.ts} is generated from it. */
+    /** A handler with its response type, from which the pages' {@code answers.d.ts} is generated. */
     record Route<A extends Record>(Class<A> answer, Function<Visit, A> work) {}
 
-    /** The answer to a change that has nothing to tell. */
+    /** The empty response to a successful change. */
     record Done() {}
 
     ConsoleApi() {
@@ -131,7 +134,7 @@ final class ConsoleApi {
         });
     }
 
-    /** The type of each answer by its path, with those that {@link ConsoleHandler} gives itself. */
+    /** Returns the response type of each path, including those that {@link ConsoleHandler} serves itself. */
     Map<String, Class<?>> answers() {
         Map<String, Class<?>> answers = new TreeMap<>();
         answers.put("records", RecordScan.ScanStep.class);

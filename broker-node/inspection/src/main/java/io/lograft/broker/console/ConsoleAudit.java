@@ -20,7 +20,10 @@ final class ConsoleAudit {
 
     private ConsoleAudit() {}
 
-    /** A refused change is left out: nothing has changed, and the broker that denies a right audits that itself. */
+    /**
+     * Runs a change and audits it. A rejected change is not recorded, because nothing has changed, and the broker that
+     * denies a permission audits that itself.
+     */
     static Record recording(Visit visit, Supplier<Record> change) {
         try {
             Record answer = change.get();

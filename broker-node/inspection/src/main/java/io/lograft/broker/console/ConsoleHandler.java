@@ -38,7 +38,7 @@ public final class ConsoleHandler implements AutoCloseable {
     private static final String POLICY =
             "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'";
 
-    /** Who the browser is signed in as, which is empty for none. */
+    /** The browser's authenticated user, which is empty if anonymous, and whether it may make changes. */
     record Visitor(boolean mayChange, String user) {}
 
     private final ConsoleAccess access;
@@ -131,7 +131,9 @@ public final class ConsoleHandler implements AutoCloseable {
         }
     }
 
-    /** A route that calls the cluster and answers with JSON. Any method but GET and HEAD counts as a change. */
+    /**
+     * Creates a route that calls the cluster and responds with JSON. Any method but GET and HEAD counts as a change.
+     */
     private Routes.Handler page(ConsoleTurns turns, Function<Visit, ? extends Record> document) {
         return guarded(request -> {
             Caller caller = visitors.caller(request);
@@ -145,7 +147,7 @@ public final class ConsoleHandler implements AutoCloseable {
                     caller,
                     clients.of(caller.identity()),
                     mayChange)));
-            // The turn ends before the response is sent, so a user who does not read holds up no other one.
+            // The slot is released before the response is sent, so a user who does not read it blocks no other user.
             return turns.run(user, () -> unread.counted(user, work))
                     .orElseGet(() ->
                             WebResponse.line(503, "BUSY: the console works on 4 requests and one search at a time"));

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Bounds how many requests the console works on at a time, because their work takes memory that the broker needs for its
- * clients. Users that wait take turns, however many requests each has sent. Safe for use by several threads.
+ * Limits how many requests the web console processes at once, because they use memory that the broker needs for its
+ * clients. Waiting users are served round-robin, however many requests each has sent. Thread-safe.
  */
 final class ConsoleTurns {
     private static final int PLACES = 4;
@@ -24,7 +24,7 @@ final class ConsoleTurns {
         this.waitMax = waitMax;
     }
 
-    /** One user gets three of them. */
+    /** Creates a limiter for four concurrent requests, of which one user may have three. */
     static ConsoleTurns fourAtATime(Duration waitMax) {
         return new ConsoleTurns(1, waitMax);
     }
@@ -33,11 +33,11 @@ final class ConsoleTurns {
         return new ConsoleTurns(PLACES, waitMax);
     }
 
-    /** Does the work in the user's turn; empty if that has not come in time. */
+    /** Runs the work once the user gets a slot. Returns empty if the wait times out. */
     <T> Optional<T> run(Tenant user, Supplier<T> work) {
         CountDownLatch granted = new CountDownLatch(1);
         try (TenantByteBudget.Claim claim = budget.claim()) {
-            // If the wait cannot be cancelled, the turn has come at its last moment.
+            // If the wait cannot be cancelled, the slot was granted at the last moment.
             if (!claim.take(user, placesOfRequest, granted::countDown) && !await(granted) && claim.cancel()) {
                 return Optional.empty();
             }

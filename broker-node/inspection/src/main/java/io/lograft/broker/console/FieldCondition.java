@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * One comparison of a field in JSON. A path goes through arrays, and any of their elements may meet the condition. The
- * JSON is read as a stream, so a large document costs no tree. Pure.
+ * One comparison of a JSON field, in the web console's record search. If its path crosses an array, any element may
+ * match. The JSON is streamed, so a large document needs no tree. Pure.
  *
- * @param text what the field is compared with
- * @param isQuoted the text was in quotes, so it equals only a string
+ * @param text the value to compare the field with
+ * @param isQuoted whether the text was in quotes, so that it equals only a string
  */
 record FieldCondition(boolean isOfKey, List<String> path, Operator operator, String text, boolean isQuoted) {
     /** The limits keep a comparison cheap. */
@@ -37,7 +37,9 @@ record FieldCondition(boolean isOfKey, List<String> path, Operator operator, Str
         }
     }
 
-    /** Throws if the text is not JSON. Kafka Connect's records have their fields below "payload". */
+    /**
+     * Evaluates the condition, also below the "payload" of a Kafka Connect envelope. Throws if the text is not JSON.
+     */
     boolean holdsIn(JsonReader json) throws IOException {
         return holds(json, 0, true);
     }
@@ -107,7 +109,10 @@ record FieldCondition(boolean isOfKey, List<String> path, Operator operator, Str
         };
     }
 
-    /** Empty if the two cannot be compared. A number may be in a string, as Protobuf's JSON has those of 64 bits. */
+    /**
+     * Compares a value with the condition's, or returns empty if they are not comparable. A number may be in a string,
+     * as Protobuf's JSON writes 64-bit ones.
+     */
     private Optional<Integer> order(JsonToken token, String found) {
         if (!isQuoted && NUMBER.matcher(text).matches()) {
             return NUMBER.matcher(found).matches()

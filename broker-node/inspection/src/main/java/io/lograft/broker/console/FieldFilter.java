@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * A filter on the fields of records that are JSON, or that a schema decodes to it, such as {@code customer.city = "Bern"
- * and total > 100}. Pure.
+ * A filter expression of the web console's record search, such as {@code customer.city = "Bern" and total > 100}. It
+ * applies to records that are JSON, or that a schema decodes to JSON. Pure.
  *
- * @param alternatives one must hold, with all its conditions; none for a filter that admits all
+ * @param alternatives all conditions of one alternative must hold; empty to match every record
  */
 record FieldFilter(List<List<FieldCondition>> alternatives) {
     /** A larger key or value is not searched, as its text takes several times its size in memory. */
@@ -22,7 +22,7 @@ record FieldFilter(List<List<FieldCondition>> alternatives) {
     /** A key or a value. {@code bytes} may be null. */
     record Part(ByteBuffer bytes, Supplier<DecodedPart> decoding) {}
 
-    /** {@code obstacle} says why a record that is not admitted could not be searched, or is empty. */
+    /** Whether a record matches. If it could not be searched, the text says why; otherwise it is empty. */
     record Judgement(boolean isAdmitted, String obstacle) {}
 
     static FieldFilter parse(String text) {

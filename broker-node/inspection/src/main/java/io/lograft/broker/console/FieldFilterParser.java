@@ -30,7 +30,10 @@ final class FieldFilterParser {
         this.text = text;
     }
 
-    /** The alternatives, each with the conditions that must all hold. Throws IllegalArgumentException with the place. */
+    /**
+     * Returns the alternatives, each a list of conditions that must all hold. Throws IllegalArgumentException with the
+     * location of a syntax error.
+     */
     List<List<FieldCondition>> parse() {
         if (text.length() > CHARS_MAX) {
             throw new IllegalArgumentException("the filter on fields has more than " + CHARS_MAX + " characters");
@@ -116,7 +119,7 @@ final class FieldFilterParser {
         return isNext;
     }
 
-    /** Skips spaces. */
+    /** Skips whitespace, and returns whether any text remains. */
     private boolean hasMore() {
         while (at < text.length() && Character.isWhitespace(text.charAt(at))) {
             at++;

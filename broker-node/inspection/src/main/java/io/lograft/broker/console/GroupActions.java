@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The changes of groups: the reset and the deletion of offsets, and the deletion of a group. */
+/** Handles the web console's requests that reset or delete a consumer group's offsets, or delete the group. */
 record GroupActions(Groups groups, Caller caller, Query query) {
     private static final Logger LOG = LoggerFactory.getLogger(GroupActions.class);
 
@@ -28,7 +28,7 @@ record GroupActions(Groups groups, Caller caller, Query query) {
 
     record PlannedOffset(String partition, OptionalLong before, long after) {}
 
-    /** The offsets before a reset, which are the way back. */
+    /** The offsets before a reset, with which it can be undone. */
     record FormerOffsets(String former) {}
 
     GroupActions(Visit visit) {

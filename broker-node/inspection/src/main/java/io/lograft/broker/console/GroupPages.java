@@ -22,7 +22,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The JSON of the pages about groups. */
+/** Builds the JSON for the web console's consumer group pages. */
 record GroupPages(Visit visit) {
 
     record GroupList(@Json.Flat Paged<ListedGroup> page) {}
@@ -56,7 +56,7 @@ record GroupPages(Visit visit) {
 
     record GroupMember(String memberId, String host, String clientId, int partitionCount) {}
 
-    /** Lag is asked for the groups of one page only. */
+    /** Lists the groups, and fetches the lag only for those on the requested page. */
     GroupList list() {
         Groups groups = visit.admin().groups();
         Query query = visit.query();
@@ -78,7 +78,7 @@ record GroupPages(Visit visit) {
                         Optional.ofNullable(lagSeconds.get(group.groupId())))));
     }
 
-    /** From the coordinators' last samples, which cost no question to the leaders. */
+    /** Returns each group's time lag from the coordinators' last samples, which needs no request to the leaders. */
     private Map<String, Long> lagSeconds(List<String> groups) {
         return groups.isEmpty()
                 ? Map.of()
@@ -129,7 +129,7 @@ record GroupPages(Visit visit) {
         try {
             return new Explanations(visit.admin()).ofGroup(before.group(), group, before.passed());
         } catch (LograftException failed) {
-            // The rest of the page is needed most while the cluster is in trouble.
+            // The rest of the page matters most while the cluster is unhealthy.
             return List.of(Finding.unexplained(failed.getMessage()));
         }
     }

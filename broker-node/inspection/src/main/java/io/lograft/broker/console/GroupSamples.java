@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.SequencedMap;
 
 /**
- * Remembers how the groups on open pages stood a while ago. {@code group explain} waits between two samples, and a page
- * cannot. Safe for use by several threads.
+ * Caches earlier lag samples of the consumer groups shown in the web console, to detect stuck ones. {@code group
+ * explain} waits between two samples, but a page cannot. Thread-safe.
  */
 final class GroupSamples {
     /** Twice the usual interval of commits, so that a healthy consumer has committed in between. */
@@ -26,7 +26,10 @@ final class GroupSamples {
 
     private final SequencedMap<List<String>, Pair> lastUsedLast = new LinkedHashMap<>();
 
-    /** Samples are kept for each user, because users see different partitions of a group. */
+    /**
+     * Records the current sample, and returns an earlier one. Samples are kept for each user, because users see
+     * different partitions of a group.
+     */
     synchronized Earlier before(String user, GroupDescription now, long nowMs) {
         List<String> key = List.of(user, now.groupId());
         List<GroupDescription.Partition> behind = now.partitions().stream()

@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** The JSON of the charts, and of the groups that read a topic. */
+/** Builds the JSON for the web console's time-series charts, and for its list of a topic's consumer groups. */
 record HistoryPages(Visit visit) {
 
     record Charts(

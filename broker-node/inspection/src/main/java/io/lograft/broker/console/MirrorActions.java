@@ -4,7 +4,7 @@ import io.lograft.broker.report.MirrorJson;
 import io.lograft.client.MirrorAdmin;
 import java.util.List;
 
-/** The changes of mirrors. */
+/** Handles the web console's requests that pause, resume, throttle, promote, fail over or delete a mirror. */
 record MirrorActions(MirrorAdmin mirrors, String mirror) {
 
     MirrorActions(Visit visit) {

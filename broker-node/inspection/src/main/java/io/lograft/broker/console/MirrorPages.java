@@ -10,7 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** The JSON of the pages about mirrors. */
+/** Builds the JSON for the web console's mirror pages. */
 record MirrorPages(Visit visit) {
 
     record MirrorList(@Json.Flat Paged<MirrorJson.MirrorSummary> page) {}
@@ -24,7 +24,7 @@ record MirrorPages(Visit visit) {
         return new MirrorList(visit.query().page(visit.admin().mirrors().list(), MirrorJson::summary));
     }
 
-    /** The partitions in trouble come first, because a mirror may have thousands. */
+    /** Describes one mirror. Partitions with a problem come first, because there may be thousands. */
     MirrorPage mirror() {
         MirrorDescription mirror =
                 visit.admin().mirrors().describe(visit.query().required("mirror"));

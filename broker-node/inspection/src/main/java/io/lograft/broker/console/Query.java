@@ -8,7 +8,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 
-/** The parameters of a request. A malformed one causes an IllegalArgumentException that names it. */
+/**
+ * The URL and form parameters of a web console request, with filtering and paging of lists. A malformed parameter
+ * causes an IllegalArgumentException that names it.
+ */
 record Query(Map<String, String> values) {
     private static final int PAGE_ROWS = 50;
 
@@ -26,7 +29,7 @@ record Query(Map<String, String> values) {
         return new Query(values);
     }
 
-    /** Empty where it is missing. */
+    /** Returns a parameter, or an empty string if it is missing. */
     String text(String name) {
         return values.getOrDefault(name, "");
     }
@@ -38,7 +41,7 @@ record Query(Map<String, String> values) {
         return text(name);
     }
 
-    /** A number of things, from 1 on. */
+    /** Returns a positive integer parameter, or the default if it is missing. */
     int count(String name, int otherwise) {
         long count = number(name, 1);
         if (count < 1 || count > Integer.MAX_VALUE) {
@@ -83,7 +86,7 @@ record Query(Map<String, String> values) {
         return text(name).isEmpty() ? otherwise : number(name);
     }
 
-    /** Whether a name has the text of the parameter "filter" in it, in any case. */
+    /** Returns whether a name contains the parameter "filter", ignoring case. */
     boolean admits(String name) {
         return name.toLowerCase(Locale.ROOT).contains(text("filter").toLowerCase(Locale.ROOT));
     }

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The changes of queues. */
+/** Handles the web console's requests that create, configure, retry, redrive, reset or delete a queue. */
 record QueueActions(Queues queues, String queue, Query query) {
 
     record Retried(long retried) {}
@@ -54,7 +54,7 @@ record QueueActions(Queues queues, String queue, Query query) {
         queues.alter(queue, Map.of(query.required("setting"), query.text("to").strip()), List.of());
     }
 
-    /** The key is in Base64. Without one, all pauses end. */
+    /** Ends the retry backoff of the records with the given Base64 key, or of all records if there is no key. */
     Retried retry() {
         return new Retried(
                 query.values().containsKey("key")
@@ -66,7 +66,10 @@ record QueueActions(Queues queues, String queue, Query query) {
         return new Redriven(QueueWords.redriven(queues.redrive(queue)));
     }
 
-    /** A letter may have been copied to another topic, where its offset would name a different letter. */
+    /**
+     * Redrives the selected dead letters. It checks their topic, because the offset of a copy in another topic would
+     * name a different dead letter.
+     */
     Redriven redriveChosen() {
         Set<Queues.LetterId> letters = Stream.of(query.required("letters").split(",", -1))
                 .map(QueueWords::letter)

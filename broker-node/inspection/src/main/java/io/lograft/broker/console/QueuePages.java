@@ -17,9 +17,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The JSON of the pages about queues. */
+/** Builds the JSON for the web console's queue pages. */
 record QueuePages(Visit visit) {
-    /** Only a queue's description names its topics, and each costs a question to its coordinator and leaders. */
+    /**
+     * Limits the search for a topic's queues. Only a queue's description names its topics, and each costs requests to
+     * its coordinator and leaders.
+     */
     private static final int SEARCHED_MAX = 100;
 
     record QueueList(@Json.Flat Paged<QueueJson.ListedQueue> page, Optional<String> denial) {}
@@ -89,7 +92,10 @@ record QueuePages(Visit visit) {
                         visit.denial(Operation.DELETE, resource)));
     }
 
-    /** Keys are data, so a user who may not read the topics gets the counts alone. */
+    /**
+     * Describes a queue with its blocked records. Keys are data, so a user who may not read the topics gets only the
+     * counts.
+     */
     private QueueDescription look(String name) {
         Queues queues = visit.cluster().queues();
         QueueDescription described = queues.describe(name);

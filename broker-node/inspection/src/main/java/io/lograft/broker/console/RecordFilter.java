@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Which records a search is for; an empty text admits all. Pure.
+ * Filters the web console's record search by key, text, header and time. An empty text matches every record. Pure.
  *
  * @param key the whole key
  * @param text part of the key or the value

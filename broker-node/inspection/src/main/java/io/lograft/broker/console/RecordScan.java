@@ -21,9 +21,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * One step of a search through a topic, towards older or newer records, up to a number of hits, bytes or seconds. The
- * answer has a cursor from which the next step goes on, so the broker keeps nothing between steps; the live tail is the
- * same, asked again and again. For one thread, once.
+ * Runs one step of the web console's search through a topic, towards older or newer records, limited by hits, bytes and
+ * time. The response has a cursor for the next step, so the broker keeps no state. The live tail repeats the same
+ * request. Used once, by one thread.
  */
 final class RecordScan {
     private static final int HITS_MAX = 100;
@@ -38,7 +38,7 @@ final class RecordScan {
             .pollRecordsMax(1)
             .build();
 
-    /** The origin is the place where the step began, and the cursor is where it ended. */
+    /** The response to one step. The origin is where the step began, and the cursor is where it ended. */
     record ScanStep(
             List<ShownRecord> records,
             String toward,
@@ -149,7 +149,7 @@ final class RecordScan {
         return ranges;
     }
 
-    /** Where the step before ended, in the partitions whose leaders have answered so far. */
+    /** Parses the offsets at which the previous step ended, for the partitions whose leaders have responded so far. */
     private Map<Integer, Long> places() {
         return PLACE.matcher(query.text("cursor"))
                 .results()
@@ -160,7 +160,10 @@ final class RecordScan {
                         TreeMap::new));
     }
 
-    /** For a partition that the cursor lacks. The record at the offset "from" is included in both directions. */
+    /**
+     * Returns the start offset for a partition that the cursor lacks. The record at "from" is included in both
+     * directions.
+     */
     private long firstPlace() {
         return switch (query.text("from")) {
             case "end" -> Long.MAX_VALUE;
@@ -169,7 +172,7 @@ final class RecordScan {
         };
     }
 
-    /** A partition whose leader is silent keeps its place. */
+    /** Encodes the cursor. A partition whose leader does not respond keeps its offset. */
     private String cursor(Map<Integer, Range> ranges) {
         Map<Integer, Long> places = places();
         ranges.forEach((partition, range) -> places.put(partition, range.place()));
@@ -230,7 +233,10 @@ final class RecordScan {
         return judgement.isAdmitted();
     }
 
-    /** The time before the first record does not depend on how much is read. */
+    /**
+     * Returns the fraction of its byte or time limit that this step used. The wait for the first record is excluded,
+     * because it does not depend on how much is read.
+     */
     private double usedPart() {
         long readingNs = recordsRead == 0 ? 0 : System.nanoTime() - firstRecordNs;
         return Math.max((double) bytesRead / BYTES_MAX, (double) readingNs / TIME_MAX.toNanos());

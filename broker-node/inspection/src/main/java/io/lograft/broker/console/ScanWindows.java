@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Which offsets one step of a search reads, which of its hits it keeps, and where the next step continues. A place is the
- * gap before an offset, so steps in one direction neither skip nor repeat a record. The partitions share the wanted hits
- * equally. Pure; for one thread.
+ * Decides which offsets one step of the web console's record search reads, which hits it keeps, and where the next step
+ * continues. A cursor lies just before an offset, so steps in one direction neither skip nor repeat a record. The
+ * partitions share the wanted hits equally. Pure; not thread-safe.
  *
- * <p>A log can only be read forwards. So a step towards older records reads a window that ends at the place, and keeps its
- * last hits. A window that is not read to its end counts for nothing.
+ * <p>A log can only be read forwards. So a step towards older records reads a window that ends at the cursor, and keeps
+ * its last hits. Such a window is discarded unless it is read to its end.
  */
 final class ScanWindows<T> {
     private static final int GROWTH_MAX = 16;
@@ -24,7 +24,7 @@ final class ScanWindows<T> {
         NEWER
     }
 
-    /** A partition's offsets from {@code start} until before {@code end}, and the place between them. */
+    /** A partition's offsets from {@code start} (inclusive) to {@code end} (exclusive), and the cursor within them. */
     record Range(long start, long place, long end, OffsetGaps gaps) {
         Range(long start, long place, long end) {
             this(start, place, end, OffsetGaps.NONE);
@@ -120,7 +120,7 @@ final class ScanWindows<T> {
         return !window.isClosed() && offset < window.until;
     }
 
-    /** Takes a record that is {@link #includes included} and that the filter admits. */
+    /** Adds a matching record, which must be {@link #includes included}. */
     void add(int partition, long offset, T shown) {
         Window window = windows.get(partition);
         window.hits.addLast(new Hit<>(offset, shown));
@@ -151,7 +151,10 @@ final class ScanWindows<T> {
         }
     }
 
-    /** With more partitions than wanted hits, the hits in unfinished windows need a limit of their own. */
+    /**
+     * Returns whether the step has read enough. Hits in unfinished windows have a separate limit, because there may be
+     * more partitions than wanted hits.
+     */
     boolean isDone() {
         return openCount == 0 || keptCount >= wanted || heldCount > 2 * wanted;
     }
@@ -168,7 +171,7 @@ final class ScanWindows<T> {
         return ranges;
     }
 
-    /** The ranges with the places where the next step continues. */
+    /** Returns the ranges with the cursors for the next step. */
     Map<Integer, Range> after() {
         Map<Integer, Range> after = new TreeMap<>(ranges);
         windows.forEach((partition, window) -> after.computeIfPresent(
@@ -176,7 +179,10 @@ final class ScanWindows<T> {
         return after;
     }
 
-    /** Aims at half of a step's time and bytes, of which this step has used the given part. */
+    /**
+     * Returns the next window width, aiming at half of a step's time and byte limits. This step used the given fraction
+     * of them.
+     */
     long nextSpan(double usedPart) {
         if (openCount > 0 && keptCount < wanted) {
             return Math.max(1, span / 4);

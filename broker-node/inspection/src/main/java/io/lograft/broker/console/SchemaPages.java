@@ -10,7 +10,7 @@ import io.lograft.model.SchemaVersion;
 import java.util.List;
 import java.util.Map;
 
-/** The JSON of the pages about the schema registry. The registry leaves out what the user may not see. */
+/** Builds the JSON for the web console's schema registry pages. The registry omits what the user may not see. */
 record SchemaPages(SchemaAdmin schemas, Query query) {
     record SubjectList(@Json.Flat Query.Paged<SchemaRow> page) {}
 
@@ -57,7 +57,7 @@ record SchemaPages(SchemaAdmin schemas, Query query) {
                 SchemaRow::of));
     }
 
-    /** By default it compares the newest version with the one before. */
+    /** Builds a subject's page, which by default compares the newest version with the previous one. */
     SubjectPage subject() {
         String subject = query.required("subject");
         List<SchemaVersion> newestFirst =

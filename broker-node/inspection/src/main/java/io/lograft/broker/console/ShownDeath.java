@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
-/** Why a dead letter's record failed, from the headers that a queue, Kafka Connect or Spring writes. Pure. */
+/**
+ * The failure reason and origin of a dead letter, as the web console shows them. They come from the headers that a
+ * queue, Kafka Connect or Spring writes. Pure.
+ */
 record ShownDeath(
         String reason,
         Optional<String> queue,
@@ -20,7 +23,10 @@ record ShownDeath(
     private static final String OF_QUEUE = "__dlq.errors.";
     private static final int BYTES_MAX = 1_000;
 
-    /** Empty for a record that is no dead letter. {@code denial} says why the user may not do something. */
+    /**
+     * Reads the dead-letter headers, or returns empty if there are none. {@code denial} returns why the user lacks a
+     * permission.
+     */
     static Optional<ShownDeath> of(
             List<RecordHeader> headers, BiFunction<Operation, Resource, Optional<String>> denial) {
         Optional<String> queue = last(headers, OF_QUEUE + "group");

@@ -34,7 +34,10 @@ record ShownRecord(
         static final Limits ALONE = new Limits(64 << 10, 1 << 20, 16 << 10, 100);
     }
 
-    /** The bytes stay beside what a schema makes of them, for other ways to read them and for the export. */
+    /**
+     * A key, a value or a header for display. The raw bytes stay beside the decoded form, for other views and for the
+     * export.
+     */
     record Shown(
             String text,
             boolean isBinary,
@@ -44,7 +47,7 @@ record ShownRecord(
 
     record ShownHeader(Shown key, Optional<Shown> value) {}
 
-    /** What the schema registry makes of a key or a value: either its content or a problem. */
+    /** The result of decoding a key or a value with its schema: either the content or a problem. */
     record Schema(
             String id,
             @Json.IfPresent Optional<String> problem,
@@ -96,7 +99,7 @@ record ShownRecord(
         };
     }
 
-    /** A character that the cut goes through is left out. */
+    /** Renders bytes as text or hex, up to a limit. A character that the limit splits is dropped. */
     private static Shown bytes(ByteBuffer whole, int shownMax, Optional<Schema> schema) {
         int size = whole.remaining();
         int shown = Math.min(size, shownMax);

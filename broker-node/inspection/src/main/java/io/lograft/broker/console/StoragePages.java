@@ -11,7 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** The JSON of the page about remote storage. */
+/** Builds the JSON for the web console's remote storage page. */
 record StoragePages(Visit visit) {
     record StoragePage(
             @Json.Flat StorageJson.Stores stores,

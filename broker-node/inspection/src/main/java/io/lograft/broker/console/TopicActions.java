@@ -20,7 +20,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 
-/** The changes of topics, and the record that a user writes by hand. */
+/**
+ * Handles the web console's requests that create, configure, grow, delete or restore a topic, or produce a record to
+ * it.
+ */
 record TopicActions(Visit visit) {
     private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(15);
 
@@ -92,7 +95,7 @@ record TopicActions(Visit visit) {
         }
     }
 
-    /** An empty key is no key. */
+    /** Builds the record from the form. An empty key becomes null. */
     static ProducerRecord record(Query query) {
         byte[] key = query.text("key").isEmpty() ? null : bytes(query, "key");
         ProducerRecord record = ProducerRecord.of(query.required("topic"), key, bytes(query, "value"));

@@ -29,9 +29,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 
-/** The JSON of the pages about topics and moves. Lists come from the broker's own image, as they may be long. */
+/**
+ * Builds the JSON for the web console's topic and reassignment pages. Lists come from the local metadata image, because
+ * they may be long.
+ */
 final class TopicPages {
-    /** Each costs questions to its leader, and they mostly have one cause. */
+    /** Limits the partitions that are diagnosed. Each costs requests to its leader, and they mostly share one cause. */
     private static final int EXPLAINED_MAX = 10;
 
     private static final int DELETED_MAX = 20;
@@ -172,7 +175,7 @@ final class TopicPages {
                         visit.denial(Operation.DELETE, resource)));
     }
 
-    /** Empty while a leader does not answer. */
+    /** Returns the topic's record count, or empty while a leader does not respond. */
     private static Optional<Long> recordCount(TopicDescription topic) {
         List<TopicDescription.Log> logs = topic.partitions().stream()
                 .flatMap(partition -> partition.log().stream())
@@ -184,7 +187,10 @@ final class TopicPages {
                         .sum());
     }
 
-    /** For the first partitions of this page that are in trouble. The causes are brokers, which not every user may see. */
+    /**
+     * Diagnoses the first unhealthy partitions on this page. The findings name brokers, so the user must be allowed to
+     * describe the cluster.
+     */
     private Map<Integer, List<Finding>> explain(TopicDescription topic) {
         List<Integer> troubled = query.onPage(topic.partitions()).stream()
                 .filter(partition -> !ClusterJson.state(topic, partition).equals("ok"))
@@ -204,7 +210,7 @@ final class TopicPages {
                                     .filter(partition -> troubled.contains(partition.number()))
                                     .toList());
         } catch (LograftException failed) {
-            // The rest of the page is needed most while the cluster is in trouble.
+            // The rest of the page matters most while the cluster is unhealthy.
             return Map.of(troubled.getFirst(), List.of(Finding.unexplained(failed.getMessage())));
         }
     }
@@ -219,7 +225,10 @@ final class TopicPages {
                 Finding.json(findings));
     }
 
-    /** If the leader has just changed, the row shows only the last stable offset, and the next refresh asks again. */
+    /**
+     * Returns a partition's open transactions. After a leader change it may return none, so the row shows only the last
+     * stable offset until the next refresh.
+     */
     private List<TransactionDescription.InPartition> openIn(TopicPartition partition) {
         try {
             return admin.transactions().openIn(partition);

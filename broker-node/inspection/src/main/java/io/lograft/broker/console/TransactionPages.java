@@ -8,7 +8,7 @@ import io.lograft.client.TransactionDescription;
 import java.time.Instant;
 import java.util.List;
 
-/** The JSON of the page about transactions. The coordinators leave out what the user may not see. */
+/** Builds the JSON for the web console's transaction page. The coordinators omit what the user may not see. */
 record TransactionPages(TransactionAdmin transactions, Query query) {
     /** A transaction may have 10,000 partitions, and a page has 50 transactions. */
     private static final int PARTITIONS_SHOWN_MAX = 10;

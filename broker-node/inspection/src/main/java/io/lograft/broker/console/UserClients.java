@@ -8,14 +8,14 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
 /**
- * A client for each user of the console, so that every broker judges their calls as its own. Safe for use by several
- * threads.
+ * Caches one SDK client for each user of the web console, so that brokers authorize each call as that user's.
+ * Thread-safe.
  */
 final class UserClients implements AutoCloseable {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
     /**
-     * Each has a thread and connections. Far more than requests run at a time, so the one that is closed is hardly in
-     * use.
+     * Each client has a thread and connections. The limit far exceeds the concurrent requests, so an evicted client is
+     * rarely in use.
      */
     private static final int CLIENTS_MAX = 16;
 

@@ -8,11 +8,11 @@ import io.lograft.client.Lograft;
 import java.util.Optional;
 
 /**
- * A request below {@code /api/} with its sender.
+ * A request to the web console's JSON API, with its caller.
  *
  * @param query the parameters of the URL and of a form in the body
- * @param cluster calls the brokers on the sender's behalf, so they check the sender's rights
- * @param mayChange false if the console takes no changes from this browser
+ * @param cluster calls the brokers on the caller's behalf, so that they check the caller's permissions
+ * @param mayChange false if the console accepts no changes from this browser
  */
 record Visit(Query query, Caller caller, Lograft cluster, boolean mayChange) {
 
@@ -20,7 +20,10 @@ record Visit(Query query, Caller caller, Lograft cluster, boolean mayChange) {
         return cluster.admin();
     }
 
-    /** Why a button is disabled, or empty if it is not. This only informs: the brokers judge the change itself. */
+    /**
+     * Returns why a button is disabled, or empty if it is not. This is only for display: the brokers authorize the
+     * change itself.
+     */
     Optional<String> denial(Operation operation, Resource resource) {
         if (!mayChange) {
             return denial();
@@ -31,7 +34,7 @@ record Visit(Query query, Caller caller, Lograft cluster, boolean mayChange) {
                 : Optional.of("you need the right to " + named.word() + " " + resource);
     }
 
-    /** The same for a change whose resource the user has yet to name. */
+    /** Returns why a button is disabled whose resource the user has yet to name, or empty if it is not. */
     Optional<String> denial() {
         return mayChange ? Optional.empty() : Optional.of(ConsoleAccess.WHO_CHANGES);
     }

@@ -1,5 +1,6 @@
 /**
- * The console: a page from the jar, and the JSON that it asks for. A client of its own broker through the SDK, on behalf
- * of each user. {@code ConsoleApi} is the table of views and changes; {@code ConsoleHandler} guards and serves them.
+ * The web console: a page served from the jar, and its JSON API. It calls the local broker through the SDK, on behalf
+ * of each user. {@code ConsoleApi} is the table of views and actions, and {@code ConsoleHandler} checks and serves the
+ * requests.
  */
 package io.lograft.broker.console;

@@ -1,15 +1,15 @@
 package io.lograft.broker.dump;
 
 /**
- * The options of a dump.
+ * The options of {@code log dump}.
  *
  * @param path absolute
  * @param isVerifying checks everything, and shows the problems instead of the content
  * @param fromOffset the first offset that is shown or checked
  * @param toOffset the last one
- * @param showsRecords batches with their records
- * @param isJson a JSON document per line instead of text
- * @param isCompacted gaps between batches are legal, whatever the files say
+ * @param showsRecords shows batches with their records
+ * @param isJson prints one JSON document a line instead of text
+ * @param isCompacted allows gaps between batches, even if the log is not marked as compacted
  */
 public record DumpOptions(
         String path,

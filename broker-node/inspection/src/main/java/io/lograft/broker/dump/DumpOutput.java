@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Prints documents in the form asked for, and counts the problems. For one thread. */
+/** Prints the output of {@code log dump} as text or JSON, and counts the problems found. Not thread-safe. */
 final class DumpOutput {
     private static final String PROBLEM = "problem";
     private static final int HELD_MAX = 20_000;
@@ -31,7 +31,7 @@ final class DumpOutput {
         this.out = out;
     }
 
-    /** The output is closed or cannot be written: a dump of a large directory has no reason to go on. */
+    /** Aborts the dump when its output is closed or cannot be written. */
     static final class OutputEndedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }
@@ -52,18 +52,21 @@ final class DumpOutput {
         }
     }
 
-    /** From here on a check can be taken back, as long as it prints little. */
+    /**
+     * Starts buffering a verification's output, so that it can be discarded and retried. A large output is printed
+     * anyway.
+     */
     void begin() {
         isHolding = options.isVerifying() && !options.showsContent();
         countsBefore = counts;
     }
 
-    /** The problems since {@link #begin}, as long as they can be taken back. */
+    /** Returns the problems since {@link #begin} that are still buffered. */
     List<Document> problemsHeld() {
         return held.stream().filter(document -> document.kind().equals(PROBLEM)).toList();
     }
 
-    /** Takes back all since {@link #begin}. */
+    /** Discards the output and the counts since {@link #begin}. */
     void takeBack() {
         held.clear();
         counts = countsBefore;
@@ -82,7 +85,7 @@ final class DumpOutput {
         print(new Document("file", new FileStart(path, type, sizeBytes)));
     }
 
-    /** Content, as far as it is asked for. */
+    /** Prints a file's content, if the options request it. */
     void content(Document document) {
         if (options.showsContent()) {
             print(document);

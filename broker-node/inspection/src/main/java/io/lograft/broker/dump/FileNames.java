@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
 
-/** Reads the kind and the offset of a file from its name. Stateless. */
+/**
+ * The names of the files in a log directory, and parsers for their offsets and partitions, for {@code log dump}.
+ * Stateless.
+ */
 final class FileNames {
     static final String LOG = ".log";
     static final String OFFSET_INDEX = ".index";
@@ -21,7 +24,7 @@ final class FileNames {
     static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
     static final String HIGH_WATERMARKS = "replication-offset-checkpoint";
     static final String LOG_STARTS = "log-start-offset-checkpoint";
-    /** Kafka's, of all compacted partitions of a log directory. */
+    /** Kafka's cleaner checkpoint, for all compacted partitions of a log directory. */
     static final String CLEANER_OFFSETS = "cleaner-offset-checkpoint";
 
     static final String META = "meta.properties";

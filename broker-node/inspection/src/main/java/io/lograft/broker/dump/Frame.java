@@ -6,7 +6,9 @@ import io.lograft.record.DecodedRecord;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
-/** One batch, or one message of an older format, at its place in a segment file. */
+/**
+ * A record batch, or a message of an older format, that {@code log dump} read from a segment file, with its position.
+ */
 interface Frame {
     long position();
 
@@ -20,13 +22,13 @@ interface Frame {
 
     int recordCount();
 
-    /** Whether the checksum fits. */
+    /** Returns whether the checksum matches. */
     boolean isValid();
 
     /** The header of a batch of format 2; null for older formats. */
     BatchHeader header();
 
-    /** The bytes; null where they are too many to be looked into. */
+    /** Returns the bytes, or null if the batch is too large to load. */
     ByteBuffer bytes();
 
     /** Hands out the records in order; returns the fault that stops it, null at the end. */

@@ -6,11 +6,15 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Compares the two indexes of a segment with its batches, which pass by in order: each entry of the offset index has to
- * be the last offset and the position of a batch, each entry of the time index the greatest timestamp up to a batch
- * that has it. In a closed segment the time index has to be complete: at each entry of the offset index, and at the
- * end, its last entry is the greatest timestamp so far. Both indexes may be empty, though, because the broker then
- * reads all batches of the segment when it opens it. For one segment.
+ * Verifies one segment's offset index and time index against its batches, which it receives in order, for {@code log
+ * dump --verify}.
+ *
+ * <p>An offset entry must hold a batch's last offset and position. A time entry must hold the greatest timestamp so
+ * far, and point to a batch that has it.
+ *
+ * <p>In a closed segment the time index must be complete: at each offset entry, and at the end, its last entry is the
+ * greatest timestamp so far. Both indexes may be empty, though, because the broker then reads all the segment's batches
+ * when it opens it.
  */
 final class IndexChecks implements Closeable {
     private static final long NONE = Long.MIN_VALUE;
@@ -90,7 +94,7 @@ final class IndexChecks implements Closeable {
         hasTimeEntry = times.isPresent() && times.get().next();
     }
 
-    /** The next batch of the segment. */
+    /** Checks the index entries up to the segment's next batch. */
     void frame(Frame frame) throws IOException {
         batches++;
         maxTimestampMs = Math.max(maxTimestampMs, frame.maxTimestampMs());
@@ -140,15 +144,15 @@ final class IndexChecks implements Closeable {
             String text = "the greatest timestamp up to offset " + offset + " is " + maxTimestampMs
                     + ", the last entry " + (lastTimestampMs == NONE ? "is missing" : "says " + lastTimestampMs);
             out.problem(times.get().path(), times.get().sizeBytes(), offset, text);
-            // Told once; from here on it counts as entered.
+            // Report it only once, by treating the entry as present from here on.
             lastTimestampMs = maxTimestampMs;
         }
     }
 
     /**
-     * All batches have passed by.
+     * Checks the remaining entries after the last batch.
      *
-     * @param isTorn the end of the log is torn, so entries may be about batches that are gone
+     * @param isTorn whether the log's tail is torn, so that entries may refer to lost batches
      */
     void end(long lastOffset, boolean isTorn) throws IOException {
         while (hasOffsetEntry) {

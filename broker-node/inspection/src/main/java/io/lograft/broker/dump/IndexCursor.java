@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Walks the entries of an offset index or a time index, in pieces. Kafka makes the index of the segment that it appends
- * to larger than its entries; zeros at the end are none. For one thread.
+ * Iterates over the entries of an offset index or a time index file, reading it in chunks. Trailing zeros are not
+ * entries, because Kafka preallocates the active segment's indexes. Not thread-safe.
  */
 final class IndexCursor implements Closeable {
     static final int OFFSET_ENTRY_BYTES = 8;

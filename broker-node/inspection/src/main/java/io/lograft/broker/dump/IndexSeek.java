@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Finds where to begin in a segment file, by its offset index: before the batch that holds an offset. An index that is
- * missing means the start of the file. For one segment.
+ * Looks up in a segment's offset index the position from which {@code log dump} scans for an offset. Without an index,
+ * that is the start of the file.
  */
 final class IndexSeek implements Closeable {
     private final Optional<IndexCursor> index;

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Shows or checks the journals of log directories, and the marks that tie partitions to them. For one dump. */
+/**
+ * Dumps or verifies the write-ahead journals of log directories, and the mark files that tie partitions to them. Used
+ * for one dump.
+ */
 final class JournalDump {
     private static final int ATTEMPTS = 10;
 
@@ -47,14 +50,14 @@ final class JournalDump {
     }
 
     private final DumpOutput out;
-    /** By the journal's path. */
+    /** The cached summaries, by journal path. */
     private final Map<String, Summary> summaries = new HashMap<>();
 
     JournalDump(DumpOutput out) {
         this.out = out;
     }
 
-    /** Shows the file; false where its name says that it is neither a journal nor a mark. */
+    /** Dumps a journal or a mark. Returns false if the file's name is that of neither. */
     boolean dump(String path) throws IOException {
         Optional<JournalId> journal = JournalId.ofFile(FileNames.of(path));
         Optional<JournalMark> mark = JournalMark.parse(FileNames.of(path));
@@ -107,7 +110,7 @@ final class JournalDump {
         }
     }
 
-    /** A broker may write blocks behind the reader's back. Damage counts only if it is found twice in a row. */
+    /** Reads a journal that a broker may be writing concurrently. Damage counts only if it is found twice in a row. */
     private static JournalContents settled(JournalId id, ReadOnlyFile file) throws IOException {
         Optional<String> before = Optional.empty();
         for (int attempt = 1; ; attempt++) {

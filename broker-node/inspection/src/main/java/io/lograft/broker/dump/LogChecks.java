@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks the batches of a log, one segment after the other: offsets follow each other without a gap, or rise where the
- * log is compacted; leader epochs never fall, and are those of the checkpoint; producers are those of the snapshots.
- * For one log.
+ * Verifies one partition's log across its segments, for {@code log dump --verify}. Offsets must be contiguous, or
+ * increasing if the log is compacted. Leader epochs must never fall, and must match the epoch checkpoint. Producers
+ * must match the snapshots.
  */
 final class LogChecks {
     /** Entries of snapshots that are compared with the log; of more the structure is checked only. */
@@ -36,7 +36,7 @@ final class LogChecks {
         this.transactions = new TransactionChecks(out);
     }
 
-    /** Takes the entries of a whole snapshot, to be compared with the batches. False where these are too many. */
+    /** Registers a producer snapshot's entries for comparison with the batches. Returns false if there are too many. */
     boolean expect(String path, byte[] snapshot) {
         List<ProducerStates.Entry> entries = ProducerSnapshot.decode(snapshot).orElse(List.of());
         if (producers.size() + entries.size() > SNAPSHOT_ENTRIES_MAX) {
@@ -161,9 +161,9 @@ final class LogChecks {
     }
 
     /**
-     * All segments have passed by.
+     * Runs the final checks after the last segment.
      *
-     * @param isWhole none was left out
+     * @param isWhole whether every segment was read
      */
     void end(boolean isWhole) {
         if (gaps > 0) {

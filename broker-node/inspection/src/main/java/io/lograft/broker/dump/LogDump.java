@@ -8,8 +8,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * The work of {@code log dump}: finds out what kind of file or directory it is asked about, and has it shown or
- * checked.
+ * The entry point of {@code log dump}, the counterpart of {@code kafka-dump-log.sh}. It detects the type of a file or
+ * directory, and dumps or verifies it.
  */
 public final class LogDump {
     private final DumpOutput out;

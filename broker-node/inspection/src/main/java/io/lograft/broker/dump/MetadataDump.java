@@ -8,8 +8,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Shows and checks a metadata directory: the files of the Raft log by Ratis' own reader, the checkpoints and the store
- * by RocksDB's read-only mode. Ranges are of Raft indexes here. A voter may write all of it meanwhile.
+ * Dumps and verifies a voter's metadata directory: the Raft log through Ratis' reader, and the store and its
+ * checkpoints through RocksDB's read-only mode. Offset ranges mean Raft indexes here. The voter may be writing
+ * concurrently.
  */
 final class MetadataDump {
     private static final int ATTEMPTS = 3;
@@ -117,7 +118,7 @@ final class MetadataDump {
         }
     }
 
-    /** A store or a checkpoint. The owner may delete tables while they are read, which another attempt gets over. */
+    /** Dumps a store or a checkpoint. It retries, because the voter may delete RocksDB files during the read. */
     private void store(String path) throws IOException {
         for (int attempt = 1; ; attempt++) {
             List<MetadataReader.StoredRecord> records = new ArrayList<>();

@@ -8,17 +8,18 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Facts about a log from the other files of its directory, and of the log directory around it. All of it may be
- * missing: a segment may have been copied to anywhere.
+ * The state that {@code log dump} needs to verify a partition, read from the checkpoints and other files around its
+ * segments. Any of them may be missing, because a segment may have been copied elsewhere.
  *
  * @param directory of the partition
- * @param bases offsets at which segments begin, ascending
- * @param isClean the last stop was clean, so nothing may be torn
- * @param durableOffset all below was flushed, or committed, by the last checkpoint, and is not left to a journal
- * @param compactedTo gaps between batches below this are legal
- * @param logStartOffset by the last checkpoint
+ * @param bases the segments' base offsets, ascending
+ * @param isClean whether the last shutdown was clean, so that nothing may be torn
+ * @param durableOffset everything below it was flushed or committed by the last checkpoint, and does not depend on a
+ *     journal
+ * @param compactedTo gaps between batches below this offset are legal
+ * @param logStartOffset from the last checkpoint
  * @param recoveryPoint the leader epoch checkpoint is complete below it
- * @param epochs from the leader epoch checkpoint; empty where it is missing or damaged
+ * @param epochs from the leader epoch checkpoint; empty if that is missing or damaged
  */
 record PartitionContext(
         String directory,
@@ -52,7 +53,10 @@ record PartitionContext(
                 epochs);
     }
 
-    /** Up to where the checkpoints say that the log is flushed or committed; they count below its truncation only. */
+    /**
+     * Returns the offset up to which the checkpoints show the log as flushed or committed, capped at its truncation
+     * point.
+     */
     static long durableOffset(String logDirectory, String name, String directory) throws IOException {
         long flushed = TextFile.checkpointed(logDirectory + "/" + FileNames.RECOVERY_POINTS, name);
         long committed = TextFile.checkpointed(logDirectory + "/" + FileNames.HIGH_WATERMARKS, name);
@@ -70,7 +74,7 @@ record PartitionContext(
             throws IOException {
         Optional<byte[]> own = ReadOnlyFiles.readWhole(directory + "/" + FileNames.COMPACTION, TextFile.SIZE_BYTES_MAX);
         if (own.isPresent()) {
-            // Damaged or not: that it is there says that the log is compacted, and no more is needed.
+            // Even if the file is damaged, its presence shows that the log is compacted.
             return TextFile.field(own.get(), "cleaned_to").orElse(Long.MAX_VALUE);
         }
         return isPartition ? TextFile.checkpointed(parent + "/" + FileNames.CLEANER_OFFSETS, name) : 0;

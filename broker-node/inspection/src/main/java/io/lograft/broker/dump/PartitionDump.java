@@ -31,9 +31,8 @@ final class PartitionDump {
     }
 
     /**
-     * Shows or checks the directory. A broker may be writing it, so that a mismatch may come from two different
-     * moments, or from a half-done write: it is reported only if it is found again while no file came or went, or
-     * always.
+     * Dumps or verifies the directory. A running broker can cause transient mismatches, so problems are reported only
+     * if they recur while the file list is unchanged, or if every attempt finds some.
      */
     static void dump(DumpOutput out, JournalDump journals, String directory) throws IOException {
         List<Document> previous = List.of();

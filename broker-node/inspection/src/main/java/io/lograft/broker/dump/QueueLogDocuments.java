@@ -20,7 +20,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
-/** Records of {@code __share_group_state} as values of a document. Pure. */
+/** Decodes the records of {@code __share_group_state} into fields for {@code log dump}. Pure. */
 final class QueueLogDocuments {
     private record OfQueueLog(Typed queue) {}
 
@@ -79,7 +79,10 @@ final class QueueLogDocuments {
 
     private QueueLogDocuments() {}
 
-    /** The fields of a record that has a key, or a sentence if it is none of ours: a user's topic may have the name. */
+    /**
+     * Returns the fields of a keyed record, or an error text if it cannot be decoded, since a user's topic may have
+     * that name.
+     */
     static Record of(DecodedRecord record) {
         try {
             return new OfQueueLog(decoded(QueueLogKey.parseFrom(record.key()), record.value()));
@@ -93,7 +96,7 @@ final class QueueLogDocuments {
     private static Typed decoded(QueueLogKey key, byte[] value) throws InvalidProtocolBufferException {
         boolean isRemoved = value == null;
         if (!key.getLettersTopicId().isEmpty()) {
-            // A position repeats the place of its key.
+            // A position already includes its key's topic and partition.
             Place letters = new Place(topicId(key.getLettersTopicId()), key.getPartition());
             Record fields = isRemoved ? letters : position(QueueLetterPosition.parseFrom(value));
             return new Typed("redrive", new Entry(key.getQueue(), fields, Optional.empty(), isRemoved));

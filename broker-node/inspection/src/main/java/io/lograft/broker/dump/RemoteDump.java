@@ -18,7 +18,10 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 
-/** Shows or checks an object, a page or a manifest of remote storage, which must have the name of its key. */
+/**
+ * Dumps or verifies a file from remote storage: a data object, a manifest or a manifest page. The file must be named
+ * like its object key.
+ */
 final class RemoteDump {
     private static final int SIZE_BYTES_MAX = 256 << 20;
 

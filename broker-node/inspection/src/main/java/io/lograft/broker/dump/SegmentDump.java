@@ -96,7 +96,10 @@ final class SegmentDump {
         }
     }
 
-    /** The index may lead astray, and the walk begins at the start of the file then. */
+    /**
+     * Returns whether a suitable batch starts at the position from the index. If not, the scan begins at the start of
+     * the file.
+     */
     private boolean isBatch(ReadOnlyFile file, long start, long end) throws IOException {
         SegmentFrames probe = new SegmentFrames(file, start, end, SegmentFrames.Depth.CHECKSUMS);
         return start == 0
@@ -110,7 +113,8 @@ final class SegmentDump {
         SegmentFrames frames = frames(file, start, end);
         long lastOffset = base - 1;
         boolean isPastRange = false;
-        // A broker that overwrites its zeros lets no batch end there, and a slow dump would follow it on and on.
+        // Stop at the original size. A broker that overwrites its trailing zeros ends no batch exactly there, and a
+        // slow dump would follow it forever.
         while (!isPastRange && frames.nextPosition() < end) {
             if (!frames.next()) {
                 SegmentFrames again = frames.damage() == null ? frames : reread(file, frames);
@@ -147,7 +151,7 @@ final class SegmentDump {
                 file, start, end, needsRecords ? SegmentFrames.Depth.RECORDS : SegmentFrames.Depth.CHECKSUMS);
     }
 
-    /** Looks again where no batch was found; gives back the same walk where there still is none. */
+    /** Rereads the position at which no batch was found. Returns the given scanner if there still is none. */
     private SegmentFrames reread(ReadOnlyFile file, SegmentFrames frames) throws IOException {
         for (int i = 0; i < ATTEMPTS; i++) {
             SegmentFrames again = frames(file, frames.nextPosition(), file.sizeBytes());
@@ -271,7 +275,7 @@ final class SegmentDump {
         }
     }
 
-    /** Beyond the checksum: the header's fields, each record's structure, and the group log's records. */
+    /** Validates the header's fields, each record's structure, and the records of the group log. */
     private void checkContent(Frame frame) {
         if (frame.header() == null || frame.bytes() == null) {
             return;

@@ -13,9 +13,9 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /**
- * Walks the batches of a segment file of any format, one after the other. Checksums are computed piece by piece, so a
- * batch is in memory only where its records are wanted, and only up to a limit. A wrong checksum does not stop the
- * walk, as the next batch may be found all the same; bytes that are no batch do. For one thread.
+ * Iterates over the batches of a segment file of any format version, for {@code log dump}. Checksums are computed in
+ * chunks, so a batch is loaded only if its records are needed, and only up to a size limit. The scan continues past a
+ * wrong checksum, and stops at bytes that are no batch. Not thread-safe.
  */
 final class SegmentFrames {
     /** Batches above this are checked by their checksum, but their records are not looked into. */
@@ -24,7 +24,7 @@ final class SegmentFrames {
     private static final int WINDOW_BYTES = 64 << 10;
     private static final int LEGACY_LENGTH_MIN = 14;
 
-    /** Whether the checksums are computed on the way. */
+    /** How much of each batch is read. */
     enum Depth {
         HEADERS,
         CHECKSUMS,
@@ -40,7 +40,7 @@ final class SegmentFrames {
         this.depth = depth;
     }
 
-    /** Goes to the next one; false at the end, and where there is no batch. */
+    /** Advances to the next batch. Returns false at the end, or at bytes that are no batch. */
     boolean next() throws IOException {
         if (walker.next()) {
             frame = walker.magic() == BatchHeader.MAGIC ? batch() : new Message(walker.position(), walker.copy());
@@ -52,7 +52,7 @@ final class SegmentFrames {
         return false;
     }
 
-    /** Only what hides the beginning of the next batch stops a dump. */
+    /** Describes damage that hides the start of the next batch, or returns null. Only such damage stops a dump. */
     private static String damageAt(BatchWalker<IOException> at) throws IOException {
         long left = at.bytesLeft();
         if (!at.load(BatchWalker.PREFIX_BYTES)) {

@@ -17,7 +17,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 
-/** Shows and checks the files beside the segments, each for itself. They are small and read as a whole. Stateless. */
+/**
+ * Dumps and verifies the small files beside the segments, such as producer snapshots, transaction indexes and
+ * checkpoints. Each is read whole, and checked on its own. Stateless.
+ */
 final class SideFiles {
     private static final int SNAPSHOT_ENTRIES_POSITION = 10;
     private static final int SNAPSHOT_ENTRY_BYTES = 46;
@@ -58,7 +61,7 @@ final class SideFiles {
 
     private SideFiles() {}
 
-    /** Shows the file; false where its name says that it is none of these. */
+    /** Dumps a file. Returns false if its name is of no known type. */
     static boolean dump(DumpOutput out, String path) throws IOException {
         String name = FileNames.of(path);
         if (!isKnown(name)) {

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Small text files: checkpoints of Kafka's layout and lines of {@code name: value}. Stateless. */
+/**
+ * Reads small text files for {@code log dump}: checkpoints in Kafka's layout, and lines of {@code name: value}.
+ * Stateless.
+ */
 final class TextFile {
     /** A checkpoint of a hundred thousand partitions has some 10 MB. */
     static final int SIZE_BYTES_MAX = 64 << 20;

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Follows the transactions of a log, and compares them with each segment's index of aborts and with the open
- * transactions in snapshots. For one log.
+ * Verifies one log's transactional batches and markers against each segment's aborted-transaction index, and against
+ * the open transactions in producer snapshots, for {@code log dump --verify}.
  */
 final class TransactionChecks {
     private record Open(String snapshotPath, long producerId) {}
@@ -23,7 +23,7 @@ final class TransactionChecks {
     private final Map<Long, Long> firstOffsets = new HashMap<>();
     /** The entries of the present segment, by the offset of the marker. */
     private final Map<Long, AbortedTransaction> indexed = new HashMap<>();
-    /** What snapshots say, by first offset. */
+    /** The open transactions in the snapshots, by first offset. */
     private final Map<Long, Open> expected = new HashMap<>();
 
     private String indexPath = "";
@@ -51,7 +51,7 @@ final class TransactionChecks {
 
     void batch(Frame frame, BatchHeader header) {
         if (header.recordCount() == 0) {
-            // Compaction has taken the records, and maybe the producer.
+            // Compaction has removed the records, and maybe the producer id.
             return;
         }
         compareWithSnapshot(header);

@@ -2,7 +2,10 @@ package io.lograft.broker.report;
 
 import java.util.Optional;
 
-/** Turns the values by which the protocol says "none" into empty Optionals, which {@link Json} writes as null. */
+/**
+ * Converts the protocol's sentinels for "none" (an empty string, a negative number or zero) into empty Optionals, which
+ * {@link Json} writes as null.
+ */
 public final class Absent {
     private Absent() {}
 

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Users, ACLs and quotas as the commands and the console show and name them. Pure. */
+/** The JSON form of users, ACLs and quotas, for the CLI and the web console. Pure. */
 public final class AccessJson {
     public record User(String user, List<String> mechanisms, List<String> roles, long ruleCount, boolean blocked) {}
 
@@ -54,7 +54,10 @@ public final class AccessJson {
         return entries.stream().filter(kind::isInstance).map(kind::cast);
     }
 
-    /** What goes with a user. Restrictions stay, or a removed user with a certificate could do more than before. */
+    /**
+     * Returns the entries to delete with a user. Blocks and deny ACLs stay, or a removed user with a certificate could
+     * do more than before.
+     */
     public static List<AccessEntry> lostBy(String user, List<AccessEntry> entries) {
         return entries.stream()
                 .filter(entry -> userOf(entry).equals(Optional.of(user)))

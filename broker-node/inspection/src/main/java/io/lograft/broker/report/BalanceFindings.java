@@ -16,13 +16,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** What the controller is healing and balancing, in words for a person. */
+/**
+ * Explains to operators which replicas the controller is moving to heal or balance the cluster, and which moves are
+ * blocked.
+ */
 public final class BalanceFindings {
     private BalanceFindings() {}
 
     /**
-     * Asks the controller about one topic, or about all for an empty name. Empty for a cluster that cannot heal yet or
-     * does not answer, so that the other findings are still shown.
+     * Fetches the controller's balance status for one topic, or for all if the name is empty. Returns empty if the
+     * cluster does not support healing yet or does not respond, so that other findings are still shown.
      */
     public static Optional<BalanceDescription> ask(Admin admin, ClusterDescription cluster, String topic) {
         return !Feature.HEALING.isSupportedAt(cluster.metadataVersion()) || cluster.controllerId() < 0
@@ -30,7 +33,10 @@ public final class BalanceFindings {
                 : HealthReport.ifAnswered(() -> admin.balance().status(topic));
     }
 
-    /** What happens to each broker, what moves, and what stays. Empty for a cluster at rest. */
+    /**
+     * Returns sentences about each affected broker, the running moves and the blocked ones. Empty if nothing is
+     * happening.
+     */
     public static List<String> sentences(BalanceDescription status) {
         List<String> sentences = new ArrayList<>();
         status.brokers().forEach(broker -> sentences.add("broker " + broker.id() + " " + broker.outlook()));
@@ -54,7 +60,7 @@ public final class BalanceFindings {
         return sentences;
     }
 
-    /** Which partitions stay, why, and what to do about it. */
+    /** Describes which partitions cannot move, why, and what to do about it. */
     public static String sentence(BalanceDescription.Holdup holdup) {
         return Amount.present(holdup.partitionCount(), "partition") + " not moving ("
                 + Amount.some(holdup.partitions(), holdup.partitionCount()) + "): " + holdup.text()

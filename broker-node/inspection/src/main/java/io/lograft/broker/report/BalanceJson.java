@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The controller's status of healing and balancing, as a document. */
+/** The JSON form of the controller's healing and balancing status. */
 public record BalanceJson(
         String mode,
         long copyBytesPerSecond,
@@ -17,7 +17,7 @@ public record BalanceJson(
         List<ExplainedMove> moves,
         List<StayingPartitions> holdups) {
 
-    /** What happens to a broker. */
+    /** What the controller plans for a broker, such as one that is down, in maintenance or leaving. */
     public record BrokerFate(
             int brokerId,
             String outlook,
@@ -40,7 +40,7 @@ public record BalanceJson(
             Duration timeLeftMs,
             Optional<Integer> waitsFor) {}
 
-    /** Partitions that stay for the same cause. */
+    /** Partitions whose moves are blocked for the same reason. */
     public record StayingPartitions(
             int brokerId,
             String obstacle,

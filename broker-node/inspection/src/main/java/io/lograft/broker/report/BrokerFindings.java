@@ -6,11 +6,11 @@ import io.lograft.model.Amount;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What an operator can do about a broker that is down or drained. Pure. */
+/** Lists the steps that an operator can take for a broker that is down or drained. Pure. */
 public final class BrokerFindings {
     private BrokerFindings() {}
 
-    /** In the order in which to do them; none for a broker that takes part. */
+    /** Returns the steps in order, or none for a live broker that is not drained. */
     public static List<String> nextSteps(ClusterDescription cluster, ClusterDescription.Broker broker) {
         if (!broker.isFenced()) {
             return broker.isDraining()

@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Clients and their connections as the commands and the console show them. Pure. */
+/** The JSON form of clients and their connections, for the CLI and the web console. Pure. */
 public final class ClientJson {
     public record Clients(
             List<Client> clients, List<Connection> connections, int omittedConnections, List<Integer> silentBrokers) {}

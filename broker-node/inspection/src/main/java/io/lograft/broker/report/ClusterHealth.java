@@ -12,16 +12,16 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The problems of a cluster, in words for a person, the worst first. Pure. */
+/** Derives a cluster's health problems from its description, as sentences for operators, the worst first. Pure. */
 public final class ClusterHealth {
 
     private ClusterHealth() {}
 
     /**
-     * One sentence for each trouble; empty for a healthy cluster.
+     * Returns one sentence for each problem, or none for a healthy cluster.
      *
-     * @param quorum empty where no broker could describe the metadata quorum
-     * @param ages how long each kind of trouble has lasted, as far as that is known
+     * @param quorum empty if no broker could describe the metadata quorum
+     * @param ages how long each kind of problem has lasted, if known
      */
     public static List<String> troubles(
             ClusterDescription cluster, Optional<QuorumDescription> quorum, Map<Problem, Duration> ages) {
@@ -88,7 +88,10 @@ public final class ClusterHealth {
         return troubles;
     }
 
-    /** A risk that may be intended, and so is no trouble. */
+    /**
+     * Returns a note if a cluster of three or more brokers has only one voter. That may be intended, so it does not
+     * make the cluster unhealthy.
+     */
     public static Optional<String> singleVoterNote(ClusterDescription cluster) {
         boolean isAtRisk = cluster.voters().size() == 1 && cluster.brokers().size() >= 3;
         return isAtRisk && cluster.gaps().wantedVoterCount() <= 1
@@ -97,7 +100,9 @@ public final class ClusterHealth {
                 : Optional.empty();
     }
 
-    /** The broker was drained and has neither a replica nor a vote, so it is not missed: as after a decommission. */
+    /**
+     * Returns whether a broker is drained and has neither a replica nor a vote, so that its being down is no problem.
+     */
     private static boolean isTakenOut(ClusterDescription.Broker broker) {
         return broker.isDraining() && broker.replicaCount() == 0 && !broker.isVoter();
     }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Brokers and partitions as the commands and the console show them. Pure. */
+/** The JSON form of brokers and partitions, for the CLI and the web console. Pure. */
 public final class ClusterJson {
     public record Broker(
             int brokerId,
@@ -33,7 +33,7 @@ public final class ClusterJson {
             Instant sinceMs,
             Optional<String> next) {}
 
-    /** The offsets and the size are empty while the leader does not answer. */
+    /** A partition's state. The offsets and the size are empty while the leader does not respond. */
     public record Partition(
             int partition,
             int leader,
@@ -112,7 +112,10 @@ public final class ClusterJson {
                                 log.orElseThrow().gaps().bounds())));
     }
 
-    /** True if the partition's leader has answered, and a transaction keeps readers from its high watermark. */
+    /**
+     * Returns whether the leader reports an open transaction that keeps the last stable offset below the high
+     * watermark.
+     */
     public static boolean isHeldBack(TopicDescription.Partition partition) {
         return partition
                 .log()

@@ -8,7 +8,10 @@ import io.lograft.model.TopicPartition;
 import java.util.List;
 import java.util.Optional;
 
-/** Names the damage that is not repaired yet, for the cluster, a partition or a group. Pure, but for {@link #ask}. */
+/**
+ * Reports corrupt replicas that are not repaired yet, as findings for the cluster, a partition or a group. Pure, except
+ * for {@link #ask}.
+ */
 record DamageFindings(List<DamagedReplica> damaged) {
     private static final String START_PEERS = "start the brokers of its other replicas";
 
@@ -42,7 +45,7 @@ record DamageFindings(List<DamagedReplica> damaged) {
                 .toList();
     }
 
-    /** The damage that the group has yet to pass. */
+    /** Returns findings for the damaged offsets that the group has not yet consumed past. */
     List<Finding> ofGroup(GroupDescription group) {
         return damaged.stream()
                 .filter(one -> group.partitions().stream()

@@ -13,7 +13,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Asks the cluster why a group or a partition is in trouble, for {@code explain} and the console. Blocks. */
+/**
+ * Queries the cluster to diagnose a consumer group or a partition, for the {@code explain} commands and the web
+ * console. Its calls block.
+ */
 public record Explanations(Admin admin) {
 
     /** Compares two samples of a group, between which {@code passed} has gone by. */
@@ -24,7 +27,7 @@ public record Explanations(Admin admin) {
         return findings;
     }
 
-    /** Only of partitions whose leaders answer: the others have a finding of their own. */
+    /** Returns the log start offsets of the partitions whose leaders respond. The others get a separate finding. */
     private Map<TopicPartition, Long> starts(GroupDescription group) {
         List<TopicPartition> led = group.partitions().stream()
                 .filter(partition -> partition.logEnd().isPresent())

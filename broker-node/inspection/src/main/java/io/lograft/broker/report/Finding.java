@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Something that is not as it should be.
+ * A diagnosis shown to operators: a problem with a partition, a group or a queue, and what to do about it.
  *
- * @param what a sentence for a person, without its subject, and with the cause where that is known
- * @param next what to do about it; empty where it passes by itself
- * @param partitions those of a group's partitions that it is about
+ * @param what a sentence without its subject, including the cause if it is known
+ * @param next the advice; empty if the problem resolves itself
+ * @param partitions the affected partitions of a group
  */
 public record Finding(String what, String next, List<TopicPartition> partitions) {
 
@@ -21,7 +21,7 @@ public record Finding(String what, String next, List<TopicPartition> partitions)
         return new Finding(what, "");
     }
 
-    /** Stands in for the findings if the cluster does not answer the questions for them. */
+    /** Returns the placeholder finding for a diagnosis whose queries failed. */
     public static Finding unexplained(String cause) {
         return new Finding("cannot be explained now: " + cause, "lograft cluster health");
     }

@@ -14,7 +14,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Why a group does not get on. Pure. */
+/** Diagnoses why a consumer group makes no progress, from two samples of its state. Pure. */
 final class GroupFindings {
     /** Twice the usual interval of commits. */
     private static final Duration COMMIT_DUE = Duration.ofSeconds(10);
@@ -164,7 +164,10 @@ final class GroupFindings {
                 partitions.stream().map(Partition::topicPartition).toList()));
     }
 
-    /** A slow consumer works through the records that it has fetched of one partition, while the others wait. */
+    /**
+     * Reports partitions without commits whose member commits elsewhere. A slow consumer works through one partition's
+     * fetched records while the others wait.
+     */
     private void addPassedOver(String id, List<Partition> partitions, Duration passed) {
         findings.add(new Finding(
                 "is behind in " + standstills(partitions) + ": " + named(id)

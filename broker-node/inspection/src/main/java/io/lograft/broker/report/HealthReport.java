@@ -18,11 +18,11 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * All that is asked to judge a cluster, for {@code cluster health} and the console.
+ * A snapshot of the data from which {@code cluster health} and the web console evaluate a cluster's health.
  *
- * @param quorum empty where neither the leader nor the broker that was asked can tell
- * @param since when each kind of trouble began; brokers of version 0.1.0 do not tell
- * @param storage of the brokers; empty if the broker that was asked has a version without remote storage
+ * @param quorum empty if neither the leader nor the queried broker can describe it
+ * @param since when each kind of problem began; brokers of version 0.1.0 do not report that
+ * @param storage the brokers' remote storage status; empty if the queried broker's version has no remote storage
  */
 public record HealthReport(
         ClusterDescription cluster,
@@ -31,7 +31,7 @@ public record HealthReport(
         Optional<StorageStatus> storage,
         List<Operations.DamagedReplica> damaged) {
 
-    /** Throws {@link LograftException} where no broker answers. */
+    /** Collects the report. Throws {@link LograftException} if no broker responds. */
     public static HealthReport ask(Admin admin) {
         ClusterDescription cluster = admin.describeCluster();
         Optional<QuorumDescription> quorum = ifAnswered(admin::describeQuorum);
@@ -44,7 +44,10 @@ public record HealthReport(
                 DamageFindings.ask(admin).damaged());
     }
 
-    /** A cluster in trouble may not answer all; its description says why. */
+    /**
+     * Runs a query, and returns empty if it fails for any reason but a denial. An unhealthy cluster may not serve every
+     * query, and its description shows why.
+     */
     static <T> Optional<T> ifAnswered(Supplier<T> question) {
         try {
             return Optional.of(question.get());
@@ -56,7 +59,7 @@ public record HealthReport(
         }
     }
 
-    /** One sentence for each trouble, with how long it has lasted by now. */
+    /** Returns one sentence for each problem, with how long it has lasted. */
     public List<String> troubles(Instant now) {
         Map<Problem, Duration> ages = new EnumMap<>(Problem.class);
         since.forEach(
@@ -64,7 +67,7 @@ public record HealthReport(
         return withThoseOfBrokers(ClusterHealth.troubles(cluster, quorum, ages), now);
     }
 
-    /** The same without the ages that {@link #since} has. */
+    /** Returns one sentence for each problem, without the durations from {@link #since}. */
     public List<String> plainTroubles(Instant now) {
         return withThoseOfBrokers(ClusterHealth.troubles(cluster, quorum, Map.of()), now);
     }

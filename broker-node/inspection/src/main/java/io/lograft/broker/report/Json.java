@@ -50,7 +50,7 @@ public final class Json {
     @Target(ElementType.RECORD_COMPONENT)
     public @interface IfPresent {}
 
-    /** The component is not written. It is for other readers of the record, such as Kafka's tools. */
+    /** The component is not written. It is for other readers of the record, such as the Kafka-compatible tools. */
     @Retention(RetentionPolicy.RUNTIME)
     @Target(ElementType.RECORD_COMPONENT)
     public @interface Hidden {}

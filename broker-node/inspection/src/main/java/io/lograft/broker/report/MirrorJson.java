@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Mirrors as the commands and the console show them. A number that is not known is null. Pure. */
+/** The JSON form of mirrors, for the CLI and the web console. An unknown number is null. Pure. */
 public final class MirrorJson {
     public record MirrorSummary(
             String name,
@@ -79,7 +79,7 @@ public final class MirrorJson {
                 mirror.notes());
     }
 
-    /** As {@code mirror alter --access} names it. */
+    /** Returns which access data the mirror copies, as {@code mirror alter --access} names it. */
     public static String access(MirrorDescription mirror) {
         if (mirror.options().features().contains(NewMirror.Feature.USERS)) {
             return "users";

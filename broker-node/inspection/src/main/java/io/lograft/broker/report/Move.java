@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A partition on its way to other replicas, and how far it is. Pure.
+ * The progress of one partition's reassignment, for the CLI and the web console. Pure.
  *
- * @param joining the replicas that it is to have and had not
+ * @param joining the replicas that are being added
  */
 public record Move(TopicPartition partition, TopicDescription.Partition state, List<Joining> joining) {
     private static final int ALL = 100;
@@ -22,7 +22,7 @@ public record Move(TopicPartition partition, TopicDescription.Partition state, L
      */
     public record Joining(int brokerId, boolean isInSync, int percent, long bytesLeft) {}
 
-    /** The move of a partition that has one under way. */
+    /** Computes the progress of a partition that is being reassigned. */
     public static Move of(String topic, TopicDescription.Partition state) {
         return new Move(
                 new TopicPartition(topic, state.number()),
@@ -49,7 +49,10 @@ public record Move(TopicPartition partition, TopicDescription.Partition state, L
         return new Joining(broker, false, left == 0 ? ALL : Math.max(0, percent), left);
     }
 
-    /** By sizes, and where they say nothing, as old segments differ, by offsets. */
+    /**
+     * Estimates the bytes left from the log sizes, or from the offsets if differing old segments make the sizes
+     * useless.
+     */
     private static long bytesLeft(TopicDescription.Log leader, Optional<TopicDescription.Replica> replica) {
         if (replica.isEmpty()) {
             return leader.sizeBytes();
@@ -77,7 +80,7 @@ public record Move(TopicPartition partition, TopicDescription.Partition state, L
                 .sum();
     }
 
-    /** Why it does not get on, as far as that can be seen. */
+    /** Returns why the reassignment makes no progress, if a cause is visible. */
     public Optional<String> obstacle(ClusterDescription cluster) {
         if (state.isOffline()) {
             return Optional.of("the partition has no leader");

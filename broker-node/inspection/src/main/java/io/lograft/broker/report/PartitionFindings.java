@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Why a partition refuses records, has no leader or lacks replicas. Pure. */
+/** Diagnoses why a partition rejects writes, has no leader or lacks replicas. Pure. */
 final class PartitionFindings {
     private final TopicDescription topic;
     private final Partition partition;

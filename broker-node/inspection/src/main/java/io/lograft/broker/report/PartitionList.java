@@ -6,13 +6,13 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Offsets of partitions as one word of a command line: {@code orders:0=4,1=10,payments:0=7}. Pure. */
+/** Parses and formats partition offsets as one command-line argument: {@code orders:0=4,1=10,payments:0=7}. Pure. */
 public final class PartitionList {
     private static final Pattern ITEM = Pattern.compile("(?:([^:,=]+):)?([0-9]{1,9})=([0-9]{1,18})");
 
     private PartitionList() {}
 
-    /** Throws IllegalArgumentException for anything else. */
+    /** Parses the offsets. Throws IllegalArgumentException for malformed text or a duplicate partition. */
     public static Map<TopicPartition, Long> parse(String text) {
         Map<TopicPartition, Long> offsets = new TreeMap<>();
         String topic = null;
@@ -30,7 +30,7 @@ public final class PartitionList {
         return offsets;
     }
 
-    /** The word that {@link #parse} takes. */
+    /** Formats offsets as {@link #parse} accepts them. */
     public static String write(Map<TopicPartition, Long> offsets) {
         StringBuilder text = new StringBuilder();
         String topic = null;

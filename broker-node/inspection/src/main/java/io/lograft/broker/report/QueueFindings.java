@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Says why records of a queue are not finished, and what to do about it. Pure. */
+/** Diagnoses why a queue's records are unfinished, and advises what to do. Pure. */
 public final class QueueFindings {
     private static final int RECORDS_MAX = 5;
 
@@ -28,7 +28,7 @@ public final class QueueFindings {
         this.name = TerminalText.shellWord(queue.name());
     }
 
-    /** First what holds records up now, and then what was lost earlier. */
+    /** Returns the findings: first what blocks records now, and then earlier losses. */
     public static List<Finding> of(QueueDescription explained, long nowMs) {
         QueueFindings all = new QueueFindings(explained, nowMs);
         all.obstacles();
@@ -138,7 +138,7 @@ public final class QueueFindings {
         return queue.workers().stream().anyMatch(worker -> worker.topics().contains(topic));
     }
 
-    /** The oldest record says something about the workers' speed only if it is not one that has failed. */
+    /** Returns whether the workers are too slow. The oldest record's age shows that only if no record has failed. */
     private static boolean isLate(QueueDescription.Progress progress) {
         return progress.oldestAgeMs() >= LATE_MS
                 && progress.obstacle().isEmpty()

@@ -11,13 +11,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Where queues turn up in what is about groups and topics. A queue is a group of the kind "share". */
+/**
+ * The checks for queues (share groups) that the group and topic commands need. It filters queues out of group lists,
+ * rejects them in consumer group commands, and warns if new partitions would break their key order.
+ */
 public final class QueueGroups {
     private static final String KIND = "share";
 
     private QueueGroups() {}
 
-    /** A queue has no committed offsets, so a list of groups would show it without lag. */
+    /** Removes the queues from a list of groups. They have no committed offsets, so they would appear without lag. */
     public static List<GroupListing> withoutQueues(List<GroupListing> groups) {
         return groups.stream().filter(group -> !isQueue(group.kind())).toList();
     }
@@ -26,7 +29,9 @@ public final class QueueGroups {
         return kind.equals(KIND);
     }
 
-    /** For a command about consumer groups that names a queue. The verb is that of the queue's own command. */
+    /**
+     * Creates the error for a consumer group command that names a queue. The verb is the queue command to use instead.
+     */
     public static LograftException refusal(String name, String verb) {
         return new LograftException(
                 ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
@@ -34,7 +39,7 @@ public final class QueueGroups {
                         + TerminalText.shellWord(name));
     }
 
-    /** What new partitions mean for the topic's ordered queues, as far as the user may see them. Blocks. */
+    /** Returns a warning if new partitions affect key-ordered queues on this topic that the user may see. Blocks. */
     public static Optional<String> orderWarning(Admin admin, String topic) {
         List<String> ordered = new ArrayList<>();
         List<String> unknown = new ArrayList<>();

@@ -6,7 +6,7 @@ import io.lograft.model.TopicPartition;
 import java.util.Comparator;
 import java.util.List;
 
-/** An unfinished record of a queue, with its partition. */
+/** An unfinished record of a queue with its partition, as {@code queue explain} and the web console list it. */
 public record QueueHoldup(TopicPartition partition, QueueDescription.Held held) {
     private static final int SHOWN_MAX = 20;
     private static final Comparator<QueueHoldup> WORST_FIRST = Comparator.<QueueHoldup, Boolean>comparing(
@@ -15,7 +15,9 @@ public record QueueHoldup(TopicPartition partition, QueueDescription.Held held) 
             .thenComparingInt(holdup -> holdup.held.attempts())
             .reversed();
 
-    /** Of all partitions: first those that have failed, and among them those with the most records behind them. */
+    /**
+     * Returns the worst records of all partitions: failed ones first, and among them those that block the most records.
+     */
     public static List<QueueHoldup> worst(QueueDescription explained) {
         return explained.partitions().stream()
                 .flatMap(progress ->
@@ -25,7 +27,7 @@ public record QueueHoldup(TopicPartition partition, QueueDescription.Held held) 
                 .toList();
     }
 
-    /** What the record waits for, such as "next attempt in 4 s". */
+    /** Describes what the record waits for, such as "next attempt in 4 s". */
     public String waitsFor(long nowMs) {
         String left = timeLeft(nowMs);
         return switch (held.cause()) {
@@ -38,7 +40,7 @@ public record QueueHoldup(TopicPartition partition, QueueDescription.Held held) 
         };
     }
 
-    /** The same as a sentence, without the full stop. */
+    /** Describes what the record waits for, as a sentence without the full stop. */
     String stateSentence(long nowMs) {
         return switch (held.cause()) {
             case "LEASED" -> "The record has been " + waitsFor(nowMs);

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 
-/** Queues as JSON. A number that is not known is null. */
+/** The JSON form of queues, for the CLI and the web console. An unknown number is null. */
 public final class QueueJson {
     public record QueueCounts(
             Optional<Long> lag,
@@ -78,7 +78,7 @@ public final class QueueJson {
 
     private QueueJson() {}
 
-    /** A row of the list. It asks for the description, and has the cause as "failure" if that is refused. Blocks. */
+    /** Describes a queue for one row of the list. If that fails, the row has the cause as "failure". Blocks. */
     public static ListedQueue listed(Queues queues, GroupListing queue) {
         try {
             QueueDescription described = queues.describe(queue.groupId());
@@ -144,7 +144,10 @@ public final class QueueJson {
                 Absent.ifEmpty(partition.obstacle()));
     }
 
-    /** A sum that lacks a partition which does not answer would look better than the queue is. */
+    /**
+     * Sums the partitions' counts. They are unknown if a partition does not respond, because a partial sum would look
+     * too good.
+     */
     private static QueueCounts counts(List<QueueDescription.Progress> partitions) {
         return sums(Optional.of(partitions).filter(all -> all.stream().noneMatch(QueueJson::isSilent)));
     }

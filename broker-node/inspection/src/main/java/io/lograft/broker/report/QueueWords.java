@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A queue's settings and its records' keys, as people read them. Pure. */
+/** Formats a queue's settings, record keys and redrive results as text, for the CLI and the web console. Pure. */
 public final class QueueWords {
     private static final Pattern LETTER = Pattern.compile("([0-9]{1,9})@([0-9]{1,18})");
     private static final int KEY_CHARS_MAX = 100;
@@ -77,7 +77,7 @@ public final class QueueWords {
                                         + " left for a later redrive, as the topic is deleted and can be restored");
     }
 
-    /** The outcome of a redrive of this many chosen letters. */
+    /** Describes the outcome of a redrive of this many selected dead letters. */
     public static String redriven(Queues.Redriven outcome, int chosenCount) {
         long repeated = chosenCount - outcome.deadLetters();
         if (repeated <= 0) {
@@ -112,7 +112,7 @@ public final class QueueWords {
                         .orElseGet(() -> "--key-base64=" + QueueJson.base64(key)));
     }
 
-    /** Empty if the bytes are not UTF-8. */
+    /** Decodes bytes as UTF-8, or returns empty if they are not valid. */
     public static Optional<String> text(ByteBuffer bytes) {
         try {
             return Optional.of(StandardCharsets.UTF_8

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Tells which groups a restore may make skip records, and how to rewind them. Pure. */
+/**
+ * Formats the warnings about groups that may skip records after a restore, with the commands that rewind them. Pure.
+ */
 public final class RiskWords {
     /** A group at risk as JSON. */
     public record Risk(String name, boolean isQueue, String reason, String rewindCommand) {}

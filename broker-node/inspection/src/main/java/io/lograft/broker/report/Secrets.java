@@ -7,19 +7,19 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Takes secrets out of the texts of a debug bundle. It knows them by their form, such as {@code password=…} or a URL with
- * a user, and by the values of the secret settings that it was given. Immutable.
+ * Redacts secrets from the texts of a debug bundle. It recognizes them by pattern, such as {@code password=…} or a URL
+ * with credentials, and by the values of the secret settings that it was given. Immutable.
  */
 public final class Secrets {
     public static final String HIDDEN = "[hidden]";
 
-    /** For texts of which no settings are known. */
+    /** A redactor that knows no setting values, and uses only the patterns. */
     public static final Secrets BY_FORM = new Secrets(Map.of());
 
     /** A shorter value would be found in many words that have nothing to do with it. */
     private static final int VALUE_LENGTH_MIN = 4;
 
-    /** How the names of secrets end. */
+    /** Matches the suffixes of secret settings' names. */
     private static final String NAME =
             "(?:password|passphrase|secret|token|credentials?|user\\.info|jaas\\.config|(?:secret|access|api|private)[._-]?key(?:[._-]?id)?)";
 
@@ -52,7 +52,7 @@ public final class Secrets {
     /** The longest first, as one may contain another. */
     private final List<String> values;
 
-    /** Also knows the values of the secret ones among these settings. */
+    /** Creates a redactor that also hides the values of the secret ones among these settings. */
     public Secrets(Map<String, String> settings) {
         values = settings.entrySet().stream()
                 .filter(setting -> isSecret(setting.getKey(), setting.getValue()))

@@ -9,7 +9,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Words and advice for the controller's verdicts on a broker's health. Pure. */
+/**
+ * Turns the controller's health verdicts on a broker, such as a hung disk, into labels and advice for operators. Pure.
+ */
 public final class SicknessFindings {
     private SicknessFindings() {}
 
@@ -27,7 +29,7 @@ public final class SicknessFindings {
         return word(own).orElse(directory.state());
     }
 
-    /** Throws {@link LograftException} at once for a broker that is blocked, as a question would wait for its timeout. */
+    /** Throws {@link LograftException} at once for a stalled broker, to which a request would only time out. */
     public static void checkAnswers(ClusterDescription.Broker broker) {
         for (Sickness sickness : broker.sicknesses()) {
             if (sickness.kind().equals("stalled-loop") && !sickness.isOnProbation()) {
@@ -42,7 +44,7 @@ public final class SicknessFindings {
                 .map(sickness -> new Finding(what + ", and " + sickness.description(), advice(sickness)));
     }
 
-    /** Empty if there is nothing to do. */
+    /** Returns advice for the operator, or an empty string if there is nothing to do. */
     static String advice(Sickness sickness) {
         if (sickness.isOnProbation()) {
             return "";

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Names a store that fails, and uploads that are behind. Pure. */
+/** Diagnoses remote storage for operators: a missing or failing object store, and lagging uploads or backups. Pure. */
 public final class StorageFindings {
     /** An upload takes seconds, so a shorter wait passes by itself. */
     private static final Duration BEHIND_MIN = Duration.ofMinutes(5);
@@ -21,7 +21,7 @@ public final class StorageFindings {
 
     private StorageFindings() {}
 
-    /** One sentence for each trouble of the cluster's remote storage. */
+    /** Returns one sentence for each problem of the cluster's remote storage. */
     public static List<String> troubles(StorageStatus status, Instant now) {
         List<String> troubles = new ArrayList<>();
         List<StorageStatus.Broker> without = only(status, broker -> status.isUsed() && lacksStore(broker));
@@ -57,7 +57,7 @@ public final class StorageFindings {
                                 .isPresent());
     }
 
-    /** What holds up the uploads or the remote reads of a partition. */
+    /** Returns what blocks a partition's uploads or remote reads. */
     static List<Finding> ofPartition(StorageStatus status, StorageStatus.Partition partition) {
         List<Finding> findings = new ArrayList<>();
         for (StorageStatus.Broker leader : only(status, broker -> broker.id() == partition.leader())) {

@@ -9,9 +9,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Remote storage as the commands and the console show it. Pure. */
+/** The JSON form of remote storage's status, checks and verification, for the CLI and the web console. Pure. */
 public final class StorageJson {
-    /** The part of the status that is about no topic. */
+    /** The cluster-wide part of the status. */
     public record Stores(
             List<String> troubles, List<BrokerStore> brokers, List<Integer> silentBrokers, Backups backups) {}
 

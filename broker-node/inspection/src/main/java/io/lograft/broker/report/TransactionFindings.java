@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which transaction holds readers back, and what to do about it. Each {@code known} is the transaction as its
- * coordinator has it, and is empty if the coordinator has none, does not answer, or hides it from the user. Pure.
+ * Builds findings about open transactions that block read_committed consumers, with advice. Each {@code known}
+ * parameter is the coordinator's view of the transaction. It is empty if the coordinator has none, does not respond, or
+ * hides it from the user. Pure.
  */
 record TransactionFindings(Instant now) {
     /** Busy partitions always have an open transaction. One that is younger than this is no problem. */

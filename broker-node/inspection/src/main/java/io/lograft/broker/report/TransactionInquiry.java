@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Asks leaders and coordinators what {@link TransactionFindings} needs. Operators explain a cluster that is in trouble,
- * so a question that fails becomes a finding, and does not end the command. Used once.
+ * Queries leaders and coordinators for the open transactions that {@link TransactionFindings} reports. The cluster may
+ * be unhealthy, so a failed query becomes a finding and does not end the command. Used once.
  */
 final class TransactionInquiry {
     private final Admin admin;

@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Transactions as the commands and the console show them. Pure. */
+/** The JSON form of transactions, for the CLI and the web console. Pure. */
 public final class TransactionJson {
     /** A producer id is a string, because these ids are above 2^53 and JavaScript would round them. */
     public record Transaction(
@@ -50,7 +50,7 @@ public final class TransactionJson {
         return of(transaction, now, Integer.MAX_VALUE);
     }
 
-    /** With only the first of its partitions. */
+    /** Converts a transaction, listing at most this many of its partitions. */
     public static Transaction of(TransactionDescription transaction, Instant now, int partitionsMax) {
         return new Transaction(
                 transaction.transactionalId(),

@@ -6,7 +6,7 @@ import io.lograft.model.Failure;
 import io.lograft.record.BatchHeader;
 import java.util.List;
 
-/** The outcome of an append. */
+/** The result of appending batches to a partition's log. */
 public sealed interface AppendResult {
 
     /**

@@ -6,7 +6,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects the answer to one read out of buffers of whole batches, without copying them. For one thread. */
+/**
+ * Collects whole batches from several buffers into the result of one log read, without copying them. Not thread-safe.
+ */
 final class BatchGathering {
     private final long offset;
     private final int bytesMax;

@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Walks over the batches of a segment of a broker's log, by their headers alone or with their checksums. Anything that
- * is not a batch that continues the log is damage. For one thread, for one walk.
+ * Iterates over the batches of a log segment, reading only their headers or also verifying their checksums. Anything
+ * other than a batch that continues the log counts as damage. Used by one thread, for one scan.
  */
 final class BatchScanner {
     private static final int WINDOW_BYTES = 64 << 10;
@@ -35,7 +35,7 @@ final class BatchScanner {
         this.expectedOffset = expectedOffset;
     }
 
-    /** Goes to the next batch, and looks at its header only. False at the end or at a damage. */
+    /** Advances to the next batch, and reads only its header. Returns false at the end or at damage. */
     boolean nextHeader() throws IOException {
         return next(false);
     }
@@ -46,9 +46,9 @@ final class BatchScanner {
     }
 
     /**
-     * Goes on, if need be, to the first batch that does not lie wholly below the offset.
+     * Advances, if necessary, to the first batch that ends at or after the offset.
      *
-     * @throws CorruptLogException if the scan ends before, or something that is no batch stands there
+     * @throws CorruptLogException if the scan ends or finds damage before that
      */
     BatchScanner seek(long offset) throws IOException {
         while (header == null || header.lastOffset() < offset) {
@@ -61,7 +61,7 @@ final class BatchScanner {
         return this;
     }
 
-    /** Goes on while batches lie wholly below the offset; returns where the last of them ends. */
+    /** Skips the batches that lie entirely below the offset, and returns the offset after the last of them. */
     long endBelow(long offset) throws IOException {
         long end = expectedOffset;
         while (header == null || header.lastOffset() < offset) {

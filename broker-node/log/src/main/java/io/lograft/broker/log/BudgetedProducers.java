@@ -6,9 +6,9 @@ import io.lograft.broker.log.state.ProducerStates;
 
 /** Keeps the producer states of one log within the broker's {@link ProducerBudget}. For one thread at a time. */
 final class BudgetedProducers implements AutoCloseable {
-    /** Asking for an overflow may look at all logs, so it is done once for so many new producers. */
+    /** The number of new producers between overflow checks, each of which may scan all logs. */
     private static final int CHECK_INTERVAL = 64;
-    /** An overflow drops one of so many parts at a time. */
+    /** An overflow drops the producers in steps of one part out of this many. */
     private static final int DROP_PARTS = 32;
 
     private static final int SNAPSHOT_PARTS = 4;
@@ -37,7 +37,7 @@ final class BudgetedProducers implements AutoCloseable {
         return account;
     }
 
-    /** Follows each addition to the states. */
+    /** Updates the budget. Must be called after each addition to the states. */
     void added(long nowMs) {
         count();
         if (states.count() >= checkedCount + CHECK_INTERVAL) {
@@ -79,7 +79,7 @@ final class BudgetedProducers implements AutoCloseable {
         account.countNamed(states.namedCount());
     }
 
-    /** False if none was forgotten. */
+    /** Runs an eviction, and returns true if it removed any producer. */
     private boolean forget(Runnable forgetting) {
         int before = states.count();
         forgetting.run();

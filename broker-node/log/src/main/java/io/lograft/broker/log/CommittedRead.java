@@ -4,9 +4,9 @@ import io.lograft.broker.log.state.AbortedTransaction;
 import java.util.List;
 
 /**
- * Batches with what a reader needs to skip the aborted ones, both from the same moment.
+ * The result of a {@code read_committed} log read: the batches, and the aborted transactions to skip, from the same
+ * view of the log.
  *
- * @param aborted the transactions that have a batch or their marker among the offsets read, or span them; in the order
- *     of their markers
+ * @param aborted the transactions that overlap the offsets read, in the order of their markers
  */
 public record CommittedRead(LogRead read, List<AbortedTransaction> aborted) {}

@@ -20,13 +20,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One compaction of one log: maps the newest offset of each key in the dirty part, as far as memory goes, and rewrites
- * the closed segments without superseded records. Made on the partition's loop by {@link PartitionLog#beginCompaction},
- * {@link #run} on a thread that may block. The new segments are swapped in on the loop ({@link PartitionLog#replace}),
- * one group of segments after the other, the oldest first. For one use.
+ * One compaction pass over one log. It maps each key in the dirty part to its newest offset, as far as memory allows,
+ * and rewrites the closed segments without superseded records. {@link PartitionLog#beginCompaction} creates it on the
+ * partition's loop, and {@link #run} is called once on a thread that may block. The new segments are swapped in on the
+ * loop ({@link PartitionLog#replace}), one group at a time, oldest first.
  *
- * <p>Memory: the map of offsets, a write buffer, a read buffer, one batch with its records, and the aborted
- * transactions.
+ * <p>Memory: the offset map, a write buffer, a read buffer, one batch with its records, and the aborted transactions.
  */
 public final class Compaction {
     /**
@@ -39,7 +38,10 @@ public final class Compaction {
 
     /** Throttles a compaction, and connects it with the partition's loop. */
     public interface Host {
-        /** Bytes were read or written; pauses as long as it has to. False if the compaction is to be given up. */
+        /**
+         * Counts bytes read or written, and sleeps as the rate limit requires. Returns false if the compaction must be
+         * aborted.
+         */
         boolean moved(long bytes);
 
         /**
@@ -86,7 +88,7 @@ public final class Compaction {
             CleanedTransactions transactions,
             long nowMs) {
 
-        /** When tombstones may go that are compacted now for the first time. */
+        /** Returns the delete horizon for tombstones that are compacted for the first time. */
         long deleteHorizonMs() {
             long tombstoneMs = config.cleanup().compaction().tombstoneMs();
             return tombstoneMs > Long.MAX_VALUE - nowMs ? Long.MAX_VALUE : nowMs + tombstoneMs;
@@ -124,8 +126,8 @@ public final class Compaction {
         }
 
         /**
-         * Gives the files their names. The first rename, once durable, is the point of no return: whatever comes then,
-         * {@link PartitionFiles#deleteLeftovers} finishes it.
+         * Renames the files into the log. Once the first rename is durable, {@link PartitionFiles#deleteLeftovers}
+         * finishes the swap after any crash.
          */
         Segment takePlace(long nowMs) throws IOException {
             long base = old.getFirst().baseOffset();
@@ -172,7 +174,7 @@ public final class Compaction {
                 view.baseOffset(), view.nextOffset(), view.sizeBytes(), view.maxTimestampMs(), view.firstAppendMs());
     }
 
-    /** Opens a segment that was written whole, and aside, once its files have their names. */
+    /** Opens a segment that was written under a temporary name, after its files have been renamed. */
     static Segment opened(PartitionFiles files, long base, long end, long nowMs, int indexIntervalBytes)
             throws IOException {
         Segment placed = Segment.open(files, base);
@@ -262,7 +264,7 @@ public final class Compaction {
         return input.plan().end();
     }
 
-    /** Returns the offset of the first record that there is no room for; -1 if all have some. */
+    /** Maps a batch's keys. Returns the offset of the first record that does not fit, or -1 if all fit. */
     private long mapKeys(OffsetMap newest, BatchHeader header, ByteBuffer bytes, long from) {
         input.transactions().mapped(header);
         if (header.isControl()
@@ -283,7 +285,7 @@ public final class Compaction {
         return -1;
     }
 
-    /** False if it is to be given up. */
+    /** Rewrites a group of segments as one. Returns false if the compaction must be aborted. */
     private boolean rewrite(List<Source> sources, BatchCleaner cleaner) throws IOException {
         Segment written = Segment.createAside(
                 input.files(), sources.getFirst().view().baseOffset(), PartitionFiles.CLEANED_SUFFIX);

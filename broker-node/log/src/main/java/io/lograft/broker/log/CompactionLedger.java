@@ -16,7 +16,7 @@ final class CompactionLedger {
     private long nextHorizonMs;
     private long truncationsBefore;
     private long markersGoneBelow;
-    /** Names given to a compacted segment are not durable yet. */
+    /** Whether the renames of a compacted segment are not yet durable. */
     private boolean isUnsettled;
 
     /** With a damaged or deleted checkpoint, any tombstone below the log end is taken to be gone. */
@@ -24,7 +24,7 @@ final class CompactionLedger {
         this.files = files;
         this.checkpoint =
                 files.readCompaction().orElse(CompactionCheckpoint.NOTHING.withTombstonesGoneBelow(logEndOffset));
-        // Compacted logs of the first version do not say it: the next run finds out.
+        // Logs compacted by the first version have no stored horizon. The next run computes it.
         this.nextHorizonMs = checkpoint.cleanedTo() == 0 ? Long.MAX_VALUE : files.readTombstoneHorizon();
     }
 
@@ -37,7 +37,10 @@ final class CompactionLedger {
                 .orOnceTombstonesMayGo(nextHorizonMs, nowMs));
     }
 
-    /** False, and nothing changes, unless the segments to be replaced are still there. */
+    /**
+     * Swaps in a compacted segment. Returns false and changes nothing if the segments that it replaces are no longer in
+     * the log.
+     */
     boolean place(Compaction.Replacement replacement, List<Segment> segments, List<Deletion> discarded, long nowMs)
             throws IOException {
         List<Segment> old = replacement.old();
@@ -91,7 +94,10 @@ final class CompactionLedger {
         return isUnsettled;
     }
 
-    /** To be called before other segments come or go: until then a recovery may still put a compacted one in place. */
+    /**
+     * Makes pending renames durable. Must be called before other segments are added or removed, because until then a
+     * recovery may repeat the swap.
+     */
     void settle() throws IOException {
         if (isUnsettled) {
             files.store().syncDirectory(files.directory());
@@ -103,7 +109,10 @@ final class CompactionLedger {
         beginTruncation(endOffset, 0);
     }
 
-    /** The log will end here, and go on with batches of a leader that has lost tombstones below an offset. */
+    /**
+     * Prepares for a truncation to this offset, after which the log is refilled by a leader that lacks tombstones below
+     * {@code tombstonesGoneBelow}.
+     */
     void beginTruncation(long endOffset, long tombstonesGoneBelow) throws IOException {
         settle();
         remember(checkpoint.truncatedTo(endOffset).withTombstonesGoneBelow(tombstonesGoneBelow));

@@ -3,7 +3,7 @@ package io.lograft.broker.log;
 import java.io.IOException;
 
 /**
- * A file differs from the bytes that were written and flushed, so that the replica has to be repaired or refilled from
+ * Signals that a log file differs from what was written and flushed, so the replica must be repaired or refilled from
  * its peers.
  */
 public final class CorruptLogException extends IOException {
@@ -14,11 +14,11 @@ public final class CorruptLogException extends IOException {
     private final long offset;
 
     /**
-     * Makes one.
+     * Creates the exception.
      *
-     * @param file path of the file in its log directory
-     * @param position byte in the file where the damage begins
-     * @param offset first offset that cannot be read
+     * @param file the file's path in its log directory
+     * @param position the byte in the file at which the damage begins
+     * @param offset the first offset that cannot be read
      * @param reason the kind of damage
      */
     public CorruptLogException(String file, long position, long offset, String reason) {

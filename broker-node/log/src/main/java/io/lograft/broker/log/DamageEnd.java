@@ -3,8 +3,8 @@ package io.lograft.broker.log;
 import java.io.IOException;
 
 /**
- * Finds the offset at which reading can go on behind a damaged one. Operators skip or delete the records before it, so the
- * answer may be too low, but never leaves out a batch that can be read. Stateless.
+ * Finds the first readable offset after damage in a log. Operators skip or delete the records before it, so the result
+ * may be too low, but never skips a readable batch. Stateless.
  */
 final class DamageEnd {
     private static final int STEPS_MAX = 1_000;
@@ -26,7 +26,7 @@ final class DamageEnd {
         }
     }
 
-    /** The next batch; or behind a damaged header, the next entry of the index. */
+    /** Returns the offset of the next batch, or of the next index entry if the header is damaged. */
     private static long nextPlace(SegmentView segment, long offset) throws IOException {
         int entry = segment.offsets().floor(offset - segment.baseOffset()) + 1;
         long indexed = entry < segment.offsets().count()

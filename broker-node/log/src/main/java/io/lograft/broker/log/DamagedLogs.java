@@ -13,8 +13,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The damaged logs that are set aside in one log directory, as {@code orders-3.TOPICID-damaged}. No replica runs on
- * them. They are there for an operator, in case the replicas that should refill them never come back.
+ * Stores the damaged logs that one log directory has set aside, as {@code orders-3.TOPICID-damaged}. No replica runs on
+ * them. They are kept for an operator, in case the replicas that should refill them never return.
  */
 public final class DamagedLogs {
     public static final String SUFFIX = "-damaged";
@@ -38,7 +38,7 @@ public final class DamagedLogs {
         store.syncDirectory("");
     }
 
-    /** By the names of their directories. */
+    /** Returns the partition of each damaged log, by directory name. */
     public Map<String, PartitionId> list() throws IOException {
         Map<String, PartitionId> found = new TreeMap<>();
         for (String name : store.list("")) {
@@ -50,7 +50,7 @@ public final class DamagedLogs {
         return found;
     }
 
-    /** Leaves those of a partition to {@link DeletedTrees}. */
+    /** Passes a partition's damaged logs to {@link DeletedTrees} for deletion. */
     public void giveAway(PartitionId id) throws IOException {
         for (Map.Entry<String, PartitionId> log : list().entrySet()) {
             if (log.getValue().equals(id)) {

@@ -94,7 +94,9 @@ final class FlushLedger {
         link.leave();
     }
 
-    /** All below is durable, in the segments or in the journal, with the side files. */
+    /**
+     * Returns the offset below which the records and their side files are durable, in the segments or in the journal.
+     */
     long recoveryPoint() {
         long point = Math.min(flushedOffset, unwrittenEpochsFrom);
         return sealed.isEmpty() ? point : Math.min(point, sealed.getFirst().baseOffset());
@@ -108,7 +110,7 @@ final class FlushLedger {
         return logEndOffset > flushedOffset || !sealed.isEmpty() || hasUnwrittenEpochs();
     }
 
-    /** A segment is full and another one was made. */
+    /** Records that a segment was rolled, and prepares the producer snapshot at its end. */
     void sealed(Segment segment, ProducerStates producers, int lastEpoch) {
         sealed.add(segment);
         snapshots.add(
@@ -141,7 +143,7 @@ final class FlushLedger {
         }
     }
 
-    /** The active segment has grown by batches that will not be read here. */
+    /** Records that a follower without consumers has appended, so that its page cache can be freed. */
     void followed(Segment active) {
         followerCache.followed(active.log(), active.sizeBytes());
     }
@@ -201,7 +203,7 @@ final class FlushLedger {
         return underWay;
     }
 
-    /** Takes back a round; true if it counts. */
+    /** Completes a round. Returns false if it is void, because it did not finish or the log was truncated. */
     boolean complete(FlushRound round, long truncations) throws IOException {
         Check.that(underWay == round, "another flush round is under way");
         underWay = null;
@@ -274,7 +276,8 @@ final class FlushLedger {
     }
 
     /**
-     * Writes a snapshot where the log ends, durably; all is flushed. Where a segment begins it is about the one before.
+     * Writes a durable snapshot at the end of a fully flushed log. If the last segment is empty, the snapshot describes
+     * the one before.
      */
     void closed(List<Segment> segments, ProducerStates producers, int lastEpoch) throws IOException {
         boolean isNew = segments.getLast().isEmpty() && segments.size() > 1;
@@ -290,7 +293,7 @@ final class FlushLedger {
         sealed.remove(segment);
     }
 
-    /** Nothing is left from this offset on; deletes the snapshots above it. */
+    /** Records a truncation, and deletes the snapshots above the new end. */
     void truncatedTo(long endOffset) throws IOException {
         flushedOffset = Math.min(flushedOffset, endOffset);
         flushedSegment = null;
@@ -329,7 +332,7 @@ final class FlushLedger {
         return true;
     }
 
-    /** The log's first segment begins here now; older snapshots have served. */
+    /** Deletes the snapshots below the log's new first segment. */
     void startsAt(long offset) throws IOException {
         snapshots.removeIf(snapshot -> snapshot.offset() < offset);
         partials = null;
@@ -340,7 +343,7 @@ final class FlushLedger {
         }
     }
 
-    /** Compaction has merged the segments between these offsets; the snapshots within them have served. */
+    /** Deletes the snapshots inside a range of segments that compaction has merged. */
     void merged(long baseOffset, long endOffset) throws IOException {
         partials = null;
         for (long snapshot : files.offsets(PartitionFiles.SNAPSHOT_SUFFIX)) {
@@ -350,7 +353,7 @@ final class FlushLedger {
         }
     }
 
-    /** Nothing is left of before; the log begins here, flushed. */
+    /** Resets the state for a log that was emptied and restarts at this offset. */
     void startedOver(long offset) throws IOException {
         sealed.clear();
         snapshots.clear();

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One round of fsyncs of one partition. Made on the partition's loop by {@link PartitionLog#beginFlush}, run on a flush
- * thread, given back on the loop to {@link PartitionLog#completeFlush} whether it failed or not. Rounds of different
- * partitions are independent; of one partition at most one may be under way.
+ * One round of fsyncs for one partition. {@link PartitionLog#beginFlush} creates it on the partition's loop, and a
+ * flush thread runs it. It is then passed to {@link PartitionLog#completeFlush} on the loop, whether it failed or not.
+ * Each partition has at most one round in flight, independent of other partitions.
  *
  * <p>A round that has a {@link #journalWrite} need not be run if the journal has made that durable.
  */
@@ -43,7 +43,7 @@ public final class FlushRound {
 
     private final PartitionFiles directory;
     private final Work work;
-    /** Null for none. */
+    /** The page cache to free after the round; null for none. */
     private final FollowerCache.Eviction eviction;
 
     private final Optional<JournalWrite> journalWrite;
@@ -58,7 +58,7 @@ public final class FlushRound {
         this.work = work;
     }
 
-    /** All below this is on the disk after the round. */
+    /** Returns the offset below which all records are durable after the round. */
     public long endOffset() {
         return work.endOffset();
     }
@@ -69,8 +69,8 @@ public final class FlushRound {
     }
 
     /**
-     * Forces the files. A failure other than a full disk means that the log directory is not to be trusted any more.
-     * Files that were closed meanwhile, by a truncation or as the log start moved on, make the round count for nothing.
+     * Fsyncs the files. After any failure other than a full disk, the log directory cannot be trusted. The round is
+     * void if a truncation or a new log start has closed a file meanwhile.
      */
     public void run() throws IOException {
         try {

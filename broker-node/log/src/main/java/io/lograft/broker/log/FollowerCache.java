@@ -3,11 +3,14 @@ package io.lograft.broker.log;
 import io.lograft.broker.log.io.LogFile;
 
 /**
- * Decides what a follower without consumers gives back of the page cache. Its copy would take as much memory as the
- * leader's; and pages that were just freed are cheaper to write to than others. Owned by the partition loop.
+ * Decides which flushed bytes a follower without consumers evicts from the page cache. Otherwise its copy would use as
+ * much memory as the leader's. Recently freed pages are also cheaper to write to. Owned by the partition loop.
  */
 final class FollowerCache {
-    /** The end of each segment stays; that of the last one is for consumers and the other followers if this replica comes to lead. */
+    /**
+     * The bytes that stay cached at the end of each segment. In the last segment, they serve consumers and followers if
+     * this replica becomes the leader.
+     */
     static final int KEPT_BYTES = 4 << 20;
 
     static final int STEP_BYTES = 2 << 20;
@@ -32,7 +35,7 @@ final class FollowerCache {
         }
     }
 
-    /** For the flush round that begins; null if nothing is due. */
+    /** Removes and returns the eviction for the next flush round, or null if none is due. */
     Eviction take() {
         Eviction taken = due;
         due = null;

@@ -11,14 +11,17 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.zip.CRC32C;
 
-/** The format of {@code meta.properties}, which names the cluster and the broker that a log directory belongs to. */
+/**
+ * Reads and writes {@code meta.properties}, which identifies the cluster and the broker that a log directory belongs
+ * to.
+ */
 final class IdentityFile {
     private static final String META = "meta.properties";
     private static final String CRC_KEY = "crc=";
 
     private IdentityFile() {}
 
-    /** Empty for a directory that has never been formatted. */
+    /** Reads the identity, or returns empty if the directory has never been formatted. */
     static Optional<Identity> read(FileStore store) throws IOException {
         if (!store.exists(META)) {
             return Optional.empty();
@@ -45,7 +48,7 @@ final class IdentityFile {
         WholeFile.replaceText(store, META, text + crcLine(text));
     }
 
-    /** Files of the first version have none. */
+    /** Verifies the checksum, which files of version 1 do not have. */
     private static void requireChecksum(String text, Properties fields) {
         int end = text.lastIndexOf(CRC_KEY);
         boolean isOld = end < 0 && "1".equals(fields.getProperty("version"));

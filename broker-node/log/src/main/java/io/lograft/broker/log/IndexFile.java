@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * A file of entries of one size, sorted by their leading number: the offset index (relative offset, position) and the
- * time index (timestamp, relative offset). The last entries wait in memory until there are enough for a write. Owned by
+ * A segment's index file, with fixed-size entries sorted by key: either the offset index (relative offset, position) or
+ * the time index (timestamp, relative offset). New entries are buffered until there are enough for a write. Owned by
  * the partition loop; other threads search a {@link View}.
  */
 final class IndexFile {
@@ -92,7 +92,7 @@ final class IndexFile {
         file.write((long) writtenCount * entryBytes, ByteBuffer.wrap(pending, 0, pendingCount * entryBytes));
         hasRemains = false;
         writtenCount += pendingCount;
-        // Readers of older views go on with the old array.
+        // Readers of older views keep using the old array.
         pending = new byte[0];
         pendingCount = 0;
     }
@@ -148,7 +148,7 @@ final class IndexFile {
             return entryBytes == TIME_ENTRY_BYTES ? bytes.getLong(bytes.position()) : bytes.getInt(bytes.position());
         }
 
-        /** The number that follows it: position or relative offset. */
+        /** Returns an entry's value: a position or a relative offset. */
         int value(int entry) throws IOException {
             ByteBuffer bytes = entry(entry);
             return bytes.getInt(bytes.limit() - 4);

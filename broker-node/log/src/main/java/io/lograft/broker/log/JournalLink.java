@@ -10,12 +10,13 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * A log's tie to the journal. Only the segment that is written to may have a {@link JournalMark}, and only that segment's
- * growth goes into the journal. Everything else that changes a segment happens after the mark is gone:
+ * Connects one partition's log to the write-ahead journal of its log directory. Only the active segment may have a
+ * {@link JournalMark}, and only appends to it are journaled. Any other change to a segment happens after its mark is
+ * deleted:
  *
  * <ul>
- *   <li>A truncation, a new start and a clean close call {@link #leave} first.
- *   <li>Retention and compaction wait for the round that forces the closed segment, which deletes its mark.
+ *   <li>A truncation, a start-over and a clean close call {@link #leave} first.
+ *   <li>Retention and compaction wait for the flush round that fsyncs the closed segment and deletes its mark.
  * </ul>
  *
  * <p>Owned by: partition loop.
@@ -37,7 +38,10 @@ final class JournalLink {
     record Change(JournalMark ending, JournalMark beginning, LogJournal journal) {
         static final Change NONE = new Change(null, null, null);
 
-        /** True if the new mark was made. Without room or a file descriptor for it, the log does without the journal. */
+        /**
+         * Deletes and creates the marks, and returns true if a new one was created. If disk space or file descriptors
+         * run out, the log continues without the journal.
+         */
         boolean apply(PartitionFiles files) throws IOException {
             if (ending != null) {
                 files.deleteMark(ending);
@@ -81,7 +85,10 @@ final class JournalLink {
         return fits ? Optional.of(new JournalWrite(entry, active.log())) : Optional.empty();
     }
 
-    /** The change for a round that forces the segments. A small round leads one to expect more of them. */
+    /**
+     * Returns the change of marks for a round that fsyncs the segments. A small round creates a mark, because more
+     * small rounds are likely.
+     */
     Change change(Optional<LogJournal> journal, Segment active, int roundBytes) {
         if (marked == active) {
             return Change.NONE;
@@ -95,7 +102,7 @@ final class JournalLink {
         return roundBytes > 0 && roundBytes <= ROUND_BYTES_MAX;
     }
 
-    /** Takes note of a round that counts. */
+    /** Applies the mark changes of a successful round. */
     void completed(FlushRound round) {
         Change change = round.work().marks();
         if (round.hasMarked()) {
@@ -107,7 +114,7 @@ final class JournalLink {
         }
     }
 
-    /** The mark of a round that counts for nothing has no entries, and gets none. */
+    /** Deletes the mark created by a void round. It has no journal entries. */
     void discarded(FlushRound round) throws IOException {
         if (round.hasMarked()) {
             files.deleteMark(round.work().marks().beginning());
@@ -118,7 +125,7 @@ final class JournalLink {
         return mark != null && mark.segmentBase() < offset;
     }
 
-    /** Makes the log complete without the journal, and voids its entries there, durably. */
+    /** Fsyncs the marked segment and durably deletes its mark, which invalidates its journal entries. */
     void leave() throws IOException {
         if (mark != null) {
             marked.force();

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Puts the batches that a journal has for a log back into their segment, before {@link LogRecovery} looks at it. It may be
- * interrupted and repeated at any point until {@link #finish}. Runs once per log, on any thread.
+ * Writes a log's batches from the write-ahead journal back into their segment, before {@link LogRecovery} runs. It may
+ * be interrupted and repeated at any point until {@link #finish}. Runs once per log, on any thread.
  */
 final class JournalReplay {
     private final PartitionFiles files;
@@ -86,8 +86,9 @@ final class JournalReplay {
     }
 
     /**
-     * Writes batches also if the segment seems to have them. After a failed write-back the page cache keeps bytes that no
-     * fsync will write. Only a full disk makes do with those, so that a killed broker can start on it.
+     * Writes batches even if the segment seems to have them, because after a failed write-back the page cache keeps
+     * bytes that no fsync will write. Only on a full disk are the existing bytes accepted, so that a killed broker can
+     * still start.
      */
     private static void rewrite(LogFile segment, int position, ByteBuffer batches) throws IOException {
         try {
@@ -105,7 +106,10 @@ final class JournalReplay {
         return bytes.flip();
     }
 
-    /** What is known of the log now. One with a mark was not closed cleanly, whatever its directory says. */
+    /**
+     * Adds the replay's results to the checkpoints. A log with a mark was not closed cleanly, even if its directory is
+     * marked clean.
+     */
     LogRecovery.Known addTo(LogRecovery.Known known) {
         return new LogRecovery.Known(
                 known.isClean() && marks.isEmpty(),
@@ -116,7 +120,7 @@ final class JournalReplay {
                 doubtfulFrom);
     }
 
-    /** The log is recovered, and no longer relies on a journal. */
+    /** Deletes the marks once the log is recovered and no longer depends on a journal. */
     void finish() throws IOException {
         for (JournalMark mark : marks) {
             files.deleteMark(mark);

@@ -12,8 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The records that an unclean election or a repair has given up, as {@code orders-3.TOPICID.N-kept}. They may be the
- * last copy, so only an operator deletes them. They outlive their topic, which may be deleted in order to import them.
+ * Archives the records that an unclean election or a repair has cut from a log, as {@code orders-3.TOPICID.N-kept}.
+ * They may be the last copy, so only an operator deletes them. They outlive their topic, which may have to be deleted
+ * in order to import them.
  */
 public final class KeptLogs {
     public static final String SUFFIX = "-kept";

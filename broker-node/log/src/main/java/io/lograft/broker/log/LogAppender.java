@@ -96,7 +96,7 @@ final class LogAppender {
         return AppendResult.Appended.of(headers, batches.remaining());
     }
 
-    /** The memory of a leader's message is used again, so the tail needs a copy. */
+    /** Adds a copy of the batch to the tail cache, because the memory of a leader's message is reused. */
     private void keepCopy(BatchHeader header, ByteBuffer batch, long nowMs) {
         ByteBuffer copy = ByteBuffer.allocate(batch.remaining()).put(batch).flip();
         contents.tail().append(new Tail.Entry(header.baseOffset(), header.nextOffset(), copy, nowMs));

@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The state of an open log, which appending, truncation and upkeep share. Readers see none of their changes before
- * {@link #publish}. Owned by the partition loop.
+ * The mutable state of an open {@link PartitionLog}: its segments, leader epochs and producers. Appending, truncation
+ * and maintenance share it. Readers see no change before {@link #publish}. Owned by the partition loop.
  */
 final class LogContents {
     private final PartitionFiles files;
@@ -45,7 +45,7 @@ final class LogContents {
         publish();
     }
 
-    /** Any thread. */
+    /** Returns the last published view. Any thread. */
     LogView view() {
         return view;
     }
@@ -91,8 +91,8 @@ final class LogContents {
                 .mapToLong(each -> each.retained().lastAppendMs())
                 .max()
                 .orElseThrow();
-        // Compaction may have removed the marker of a transaction that has ended since. One that is still open must be
-        // known to each later leader, or nobody would end it if its coordinator has lost it.
+        // Compaction may have removed the marker of a transaction that has ended since. Every later leader must know of
+        // one that is still open, or it would never end if its coordinator has lost it.
         return ProducerReplay.statesAt(files, segments, config.producerBudget(), end, appendedMs).entries().stream()
                 .filter(entry -> producers().knows(entry.producerId()))
                 .map(entry -> entry.openOffset()
@@ -144,7 +144,7 @@ final class LogContents {
         segmentsChanged();
     }
 
-    /** A segment with the batch in which the log starts takes the place of the only one, which is empty. */
+    /** Replaces the only, empty segment with one that holds the batch containing the log start. */
     void startWithin(Segment first, EpochHistory firstEpoch, BatchHeader batch, long nowMs) throws IOException {
         segments.set(0, first).close();
         epochs = firstEpoch;

@@ -28,16 +28,17 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * One log directory of the broker, locked by this process. Used by one thread at a time, except for
- * {@link #openPartition}, which several threads may call for different partitions before the first {@link #checkpoint};
- * the logs in it belong to their loops. The order of a start: {@link #open}, compare {@link #identity},
- * {@link #lastStop}; {@link #beginWriting}; {@link #openPartition} for each of {@link #partitions};
- * {@link #lossesReported} once the cluster no longer counts on lost records. The order of a clean stop: close each log
- * cleanly, {@link #checkpoint} their last values, {@link #closeCleanly}.
+ * The files of one log directory: creates, opens and deletes its partition logs, and stores their checkpoints. This
+ * process holds its lock. It is used by one thread at a time, but several may call {@link #openPartition} for different
+ * partitions before the first {@link #checkpoint}. The logs belong to their loops.
  *
- * <p>A process may die before it has reported its directory's losses. So nothing that shows a later one how the
- * directory was found is overwritten before {@link #lossesReported}: neither the boot id after an unclean stop of the
- * machine, nor the missing mark of a clean stop.
+ * <p>At startup, call {@link #open}, check {@link #identity} and {@link #lastStop}, and call {@link #beginWriting}.
+ * Then call {@link #openPartition} for each of {@link #partitions}, and {@link #lossesReported} once the cluster no
+ * longer relies on lost records. For a clean shutdown, close each log cleanly, then call {@link #checkpoint} and
+ * {@link #closeCleanly}.
+ *
+ * <p>A process may crash before it reports the directory's losses. So the evidence is kept until
+ * {@link #lossesReported}: the old boot id after a machine crash, and the absence of the clean-shutdown marker.
  */
 public final class LogDirectory implements AutoCloseable {
 
@@ -79,7 +80,7 @@ public final class LogDirectory implements AutoCloseable {
     private final FileStore store;
     private final Closeable lock;
     private final String bootId;
-    /** Names the life of the page cache, which ends with a reboot or with the mount. */
+    /** Identifies the current page cache, which a reboot or a remount replaces. */
     private final String cacheId;
 
     private final LastStop lastStop;
@@ -123,7 +124,9 @@ public final class LogDirectory implements AutoCloseable {
         return open(store, bootId, "");
     }
 
-    /** The same with the identity of this mount of the file system. A new mount counts as a reboot. */
+    /**
+     * Locks and reads a log directory, given also the id of the file system's mount. A new mount counts as a reboot.
+     */
     public static LogDirectory open(FileStore store, String bootId, String mountId) throws IOException {
         Closeable lock = store.lock(LOCK)
                 .orElseThrow(
@@ -145,7 +148,7 @@ public final class LogDirectory implements AutoCloseable {
         return lock.isEmpty();
     }
 
-    /** Empty for a directory that has never been formatted. */
+    /** Returns the identity, or empty if the directory has never been formatted. */
     public Optional<Identity> identity() {
         return identity;
     }
@@ -176,8 +179,8 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * To be called once the cluster no longer counts on records that this directory may have lost before it was opened:
-     * a later start need not find that out again.
+     * Clears the evidence of records lost before the directory was opened. Must be called once the cluster no longer
+     * relies on them.
      */
     public void lossesReported() throws IOException {
         if (!repaired.isEmpty() && store.delete(REPAIRED)) {
@@ -190,18 +193,18 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * The partitions that have a directory, without those that wait for deletion.
+     * The partition directories, except those awaiting deletion.
      *
      * @param topics their topic ids
-     * @param damaged those without a topic id, as that file is missing or damaged: these are lost
-     * @param shut those that cannot be looked into, and why; their files may be in order
+     * @param damaged those whose topic id file is missing or damaged; these are lost
+     * @param shut those that cannot be read, with the cause; their files may be intact
      */
     public record Inventory(
             SequencedMap<TopicPartition, TopicId> topics,
             List<TopicPartition> damaged,
             SequencedMap<TopicPartition, IOException> shut) {}
 
-    /** Looks at the directories of all partitions. */
+    /** Scans all partition directories. */
     public Inventory inventory() throws IOException {
         Inventory found = new Inventory(new TreeMap<>(), new ArrayList<>(), new TreeMap<>());
         for (TopicPartition name : names()) {
@@ -297,7 +300,7 @@ public final class LogDirectory implements AutoCloseable {
             openPartition(name, LogConfig.DEFAULTS, nowMs).abandon();
             return Optional.empty();
         } catch (CorruptLogException damage) {
-            // The loss is recorded first, or the next broker would vouch for a log that lacks records.
+            // The loss is recorded first, or the next startup would treat the shortened log as complete.
             repaired.add(name);
             store.delete(CLEAN);
             WholeFile.replaceText(
@@ -316,13 +319,13 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * Makes an empty log, durably; there must be none of that name. Several threads may make logs at the same time, as
-     * long as none does anything else with this directory. Costs three fsyncs.
+     * Creates an empty log durably, at the cost of three fsyncs. The name must be free. Several threads may create logs
+     * concurrently, as long as nothing else uses this directory.
      */
     public PartitionLog createPartition(TopicPartition name, TopicId topicId, FlushMode mode, LogConfig config)
             throws IOException {
         Check.that(!store.exists(name.toString()), name + " exists in " + store);
-        // With the id, as others whose names begin alike may be made at the same time.
+        // The topic id keeps the name unique among logs with the same prefix that are created concurrently.
         String unfinished = FittedName.of(name.topic(), "-" + name.partition() + "." + topicId + NEW_SUFFIX);
         if (store.exists(unfinished)) {
             deleteTree(unfinished);
@@ -362,7 +365,7 @@ public final class LogDirectory implements AutoCloseable {
         return journals.hasFormer();
     }
 
-    /** With the damaged logs that are set aside or kept, because they need their journals too. */
+    /** Lists the partition directories, including damaged and archived logs, which also need their journals. */
     private List<String> partitionDirectories() throws IOException {
         List<String> all = new ArrayList<>();
         names().forEach(name -> all.add(name.toString()));
@@ -407,8 +410,7 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * Takes a partition out, durably; its log must be closed or abandoned. Its files are left to {@link DeletedTrees}:
-     * to delete them may take long.
+     * Removes a closed or abandoned log durably. Deleting its files may take long, and is left to {@link DeletedTrees}.
      */
     public void deletePartition(TopicPartition name, TopicId topicId) throws IOException {
         new DeletedTrees(store).giveAway(name.toString(), name.topic(), "-" + name.partition() + "." + topicId);
@@ -445,7 +447,7 @@ public final class LogDirectory implements AutoCloseable {
         }
     }
 
-    /** The copy has become a log, or is deleted. */
+    /** Removes the checkpoint of a move's copy that has become the log or was deleted. */
     public void forgetCopy(PartitionId id) {
         forgetCheckpoints(keyOfCopy(id));
     }
@@ -505,7 +507,7 @@ public final class LogDirectory implements AutoCloseable {
         logStarts.writeIfChanged(store);
     }
 
-    /** Takes a checkpoint that is written with the next ones. */
+    /** Buffers a checkpoint until the next write. */
     public void noteCheckpoint(TopicPartition name, Checkpoint checkpoint) {
         recoveryPoints.put(name, checkpoint.recoveryPoint().offset());
         highWatermarks.put(name, checkpoint.highWatermark());
@@ -518,7 +520,7 @@ public final class LogDirectory implements AutoCloseable {
         try {
             WholeFile.replaceText(store, FAILED_BOOT_ID, bootId);
         } catch (IOException alsoFails) {
-            // The disk takes nothing any more; the missing mark of a clean stop has to do.
+            // The disk accepts no writes, so the missing clean-shutdown marker has to suffice.
             return;
         }
     }
@@ -536,7 +538,7 @@ public final class LogDirectory implements AutoCloseable {
         lock.close();
     }
 
-    /** Unlocks, without the mark. */
+    /** Unlocks the directory without marking a clean shutdown. */
     @Override
     public void close() {
         try (lock) {

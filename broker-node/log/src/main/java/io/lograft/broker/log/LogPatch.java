@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Batches of another replica that take the place of damaged ones. Two replicas with the same offset in the same epoch
- * have the same batch, unless compaction has changed one. So a patch writes the bytes that were there before, and one
- * that is interrupted leaves the log no worse.
+ * Overwrites damaged batches in a segment with another replica's copies. Replicas have identical batches at the same
+ * offset and epoch, unless compaction has changed one. So a patch restores the original bytes, and an interrupted one
+ * leaves the log no worse.
  */
 public final class LogPatch {
     private final long truncations;

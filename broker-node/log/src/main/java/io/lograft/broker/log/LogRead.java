@@ -3,7 +3,7 @@ package io.lograft.broker.log;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** The outcome of a read. */
+/** The result of reading a partition's log: batches, or an out-of-range offset. */
 public sealed interface LogRead {
 
     /**

@@ -29,7 +29,7 @@ final class LogReader {
 
     private LogReader() {}
 
-    /** Something that is read from one view. */
+    /** A read operation on one view of the log. */
     interface Read<T> {
         T from(LogView view) throws IOException;
     }
@@ -87,7 +87,7 @@ final class LogReader {
         return answer.batches();
     }
 
-    /** Takes the runs that other readers have loaded, and loads the rest. */
+    /** Reads from a segment, using the ranges that other readers have cached and loading the rest. */
     private static LogRead.Batches readSegment(
             LogView view, long offset, ReadLimit limit, long end, ReadCache.Loan memory) throws IOException {
         SegmentView segment = view.segment(view.segmentOf(offset));

@@ -19,14 +19,14 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Opens the files of a partition and makes everything fit the {@code .log} files again. Segments that were flushed
- * whole are taken as the summary in the snapshot at their end says, with no look into them. After an unclean stop it
- * verifies all batches from the last snapshot below the recovery point on, cuts a torn tail, and fsyncs the rest. Runs
- * once per log, on any thread.
+ * Opens a partition's files, and rebuilds whatever does not match its {@code .log} files. Fully flushed segments are
+ * not read; their state comes from the summary in the snapshot at their end. After an unclean shutdown, it verifies all
+ * batches from the last snapshot below the recovery point, truncates a torn tail, and fsyncs the rest. Runs once per
+ * log, on any thread.
  *
- * <p>Where the bytes end that may be torn: not below the recovery point, the known high watermark or the journal's end; and not in
- * a segment that was flushed when the next one had begun, of which a producer snapshot at the next one's start is the
- * proof (see {@link FlushLedger}). Damage there means that the replica is lost.
+ * <p>A torn tail cannot begin below the recovery point, the known high watermark or the journal's end. Nor can it be in
+ * a closed segment that was flushed, which a producer snapshot at the next segment's start proves (see
+ * {@link FlushLedger}). Damage there means that the replica is lost.
  */
 final class LogRecovery {
 
@@ -50,18 +50,18 @@ final class LogRecovery {
             return Math.min(recoveryPoint, doubtfulFrom);
         }
 
-        /** The same for a log that may end at this offset. */
+        /** Returns a copy for a log that a repair may have cut at this offset. */
         Known cutAt(long offset) {
             return new Known(
                     false, recoveryPoint, highWatermark, logStartOffset, Math.min(journaledEnd, offset), doubtfulFrom);
         }
 
-        /** All below this offset was durable. */
+        /** Returns the offset below which all records were durable. */
         private long keptEnd() {
             return Math.max(journaledEnd, Math.max(recoveryPoint, highWatermark));
         }
 
-        /** The log was truncated to this offset after the checkpoints had been written. */
+        /** Lowers the checkpoints to a truncation that happened after they were written. */
         private Known below(long offset) {
             return new Known(
                     isClean,
@@ -93,7 +93,7 @@ final class LogRecovery {
     private final SnapshotFiles snapshots;
     /** Segments whose indexes were rebuilt. */
     private final Set<Segment> rebuilt = new HashSet<>();
-    /** The closed ones among them, each with the epoch of its last batch. */
+    /** The rebuilt segments that are closed, each with the epoch of its last batch. */
     private final Map<Segment, Integer> unsummarized = new LinkedHashMap<>();
 
     private boolean isChanged;
@@ -175,7 +175,7 @@ final class LogRecovery {
     }
 
     /**
-     * The records up to the log start were not flushed, and are lost; the log is empty, and their offsets must not be
+     * Restarts an empty log at its log start. The unflushed records before it are lost, and their offsets must not be
      * reused.
      */
     private Opened startOver(long end) throws IOException {
@@ -191,7 +191,7 @@ final class LogRecovery {
         return bases.isEmpty() ? segments.getFirst().baseOffset() : bases.getFirst();
     }
 
-    /** False if the segment was cut and the segments after it do not count. */
+    /** Loads a segment. Returns false if it was truncated, so that the later segments must be deleted. */
     private boolean load(Segment segment, long nextBase) throws IOException {
         boolean isTrusted = known.isClean() || (nextBase >= 0 && nextBase <= known.trustedEnd());
         if (isTrusted && restore(segment, nextBase)) {
@@ -258,7 +258,10 @@ final class LogRecovery {
         }
     }
 
-    /** Beyond the last truncation proofs do not count: they may be remains of files that were to be deleted. */
+    /**
+     * Returns true if a snapshot proves a flush up to this offset. Snapshots beyond the last truncation may be
+     * leftovers, and do not count.
+     */
     private boolean hasProofOfFlush(long offset) throws IOException {
         return offset <= truncationPoint.orElse(Long.MAX_VALUE)
                 && snapshots.producersAt(offset).isPresent();

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Cuts a log that a start refuses, so that it ends before its damage. The segments that change are saved among the
- * {@link KeptLogs} first. A repair that was interrupted can be repeated.
+ * Truncates a corrupt log before its damage, so that a broker can open it again. The affected segments are first saved
+ * in the {@link KeptLogs}. An interrupted repair can be repeated.
  */
 public final class LogRepair {
     /**

@@ -36,11 +36,11 @@ final class LogReplay {
     }
 
     interface BatchVisitor {
-        /** The scanner stands on the batch, in the file of this name. */
+        /** Visits the scanner's current batch, which is in the named file. */
         void visit(BatchScanner scanner, String file) throws IOException;
     }
 
-    /** Visits also the batch that begins before and reaches over {@code from}, as one does in which a log starts. */
+    /** Visits the batches between two offsets, including one that begins before {@code from} and spans it. */
     static void forEachBatch(List<Segment> segments, long from, long end, BatchVisitor visitor) throws IOException {
         long next = Math.max(from, segments.getFirst().baseOffset());
         while (next < end) {

@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Where a log starts, and how much of that a restart would find again. After a truncation the checkpoints of the log
- * directory count only up to the truncation point, until they are rewritten. Owned by the partition loop.
+ * Tracks a log's start offset, and how much of it is durable. After a truncation, the log directory's checkpoints are
+ * valid only up to the truncation point, until they are rewritten. Owned by the partition loop.
  */
 final class LogStart {
     private final PartitionFiles files;
@@ -18,7 +18,7 @@ final class LogStart {
     private long offset;
     private long recorded;
     private boolean hasTruncationPoint;
-    /** The file is deleted, but a power cut might bring it back. */
+    /** Whether the truncation point's file is deleted, but a power failure might bring it back. */
     private boolean isDeletionUnsynced;
 
     private boolean hasLostProducers;
@@ -103,7 +103,7 @@ final class LogStart {
         }
     }
 
-    /** A restart finds this log start, or a greater one. */
+    /** Returns the durable log start. After a restart, the log starts there or later. */
     long recorded() {
         return recorded;
     }

@@ -12,11 +12,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds records by their time in one view of a log, between its start and an end. For one search, on one thread.
+ * Finds records by timestamp in one view of a log, between its start and a given end. Used for one search, on one
+ * thread.
  *
- * <p>Index entries only say where to begin: every batch from there on is verified before anything in it counts, and
- * entries that do not fit each other or the batches are not believed. So a damaged entry costs a walk through a
- * segment, or is reported as damage, but never leads to a wrong record.
+ * <p>The time index only suggests where to begin. Every batch from there on is verified, and entries that contradict
+ * each other or the batches are ignored. So a damaged entry causes a segment scan or an error, but never a wrong
+ * result.
  */
 final class LogTimes {
     private final LogView view;
@@ -165,9 +166,9 @@ final class LogTimes {
     }
 
     /**
-     * The offset to begin at so that nothing behind the entry is missed: that of the entry before it, if the two fit
-     * each other and the batch there has the time that the entry says; else the segment's start. Of two entries, one of
-     * which is damaged, either the other is right, which is enough, or they do not fit.
+     * Returns a safe offset from which to scan for an index entry. That is the previous entry's offset if the two are
+     * consistent and its batch has the indexed time, or else the segment's start. If one of the two is damaged, either
+     * the other suffices or they are inconsistent.
      */
     private static long walkFrom(SegmentView segment, int entry) throws IOException {
         if (entry < 1) {

@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Cuts records off the end of a log, in an order of steps that survives a power cut. {@link PartitionLog} states the
- * contracts. Owned by the partition loop.
+ * Truncates the end of a log, or empties it, in an order of steps that survives a power failure. {@link PartitionLog}
+ * documents the operations. Owned by the partition loop.
  */
 final class LogTruncation {
 

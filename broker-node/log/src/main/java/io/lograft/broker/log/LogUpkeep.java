@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Takes old segments out of a log, for retention or compaction. {@link PartitionLog} states the contracts. Owned by the
- * partition loop.
+ * Rolls a log's segments by age, and removes or replaces old ones for retention and compaction. {@link PartitionLog}
+ * documents the operations. Owned by the partition loop.
  */
 final class LogUpkeep {
 

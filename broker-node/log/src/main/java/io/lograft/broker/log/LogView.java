@@ -9,12 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A log at one moment, for threads other than the partition's loop. Immutable; each change publishes a new one.
+ * An immutable snapshot of a log, for threads other than the partition's loop. Each change publishes a new one.
  *
- * @param truncations count that changes with every truncation, before the files do: bytes read under another one are
- *     not to be used
+ * @param truncations incremented before each truncation changes the files; a read is invalid if it changes meanwhile
  * @param sealed all segments but the last
- * @param remote what precedes the log in remote storage
+ * @param remote the range in remote storage that precedes the log
  */
 record LogView(
         long truncations,

@@ -11,7 +11,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** One checkpoint file: a number for each partition, 0 where it has none. */
+/**
+ * One of a log directory's checkpoint files, which stores an offset for each partition. A missing entry counts as 0.
+ */
 final class OffsetTable {
     private final String path;
     private final Map<TopicPartition, Long> offsets = new TreeMap<>();
@@ -24,7 +26,7 @@ final class OffsetTable {
         this.path = path;
     }
 
-    /** A file with a line that is no entry is damaged, and as good as missing. */
+    /** Reads the file. One with a malformed line is treated as missing. */
     static OffsetTable read(FileStore store, String path) throws IOException {
         OffsetTable table = new OffsetTable(path);
         for (String line : CheckpointFile.read(store, path).orElse(List.of())) {

@@ -26,7 +26,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 
-/** Names and small files of one partition's directory. Stateless. */
+/**
+ * Names the files in one partition's directory, reads and writes its small side files, and finishes interrupted
+ * renames. Stateless.
+ */
 record PartitionFiles(FileStore store, String directory) {
     static final String LOG_SUFFIX = ".log";
     static final String INDEX_SUFFIX = ".index";
@@ -92,9 +95,8 @@ record PartitionFiles(FileStore store, String directory) {
     }
 
     /**
-     * Finishes a replacement or a new start that was interrupted, and deletes the files that a deletion left behind.
-     * Where the log start had passed a segment, older ones go as well: the power may have gone when the new name of the
-     * later one only was durable.
+     * Finishes an interrupted swap or start-over, and deletes leftover files. If a segment is marked as deleted, all
+     * older ones are deleted too, because a power failure may have undone their renames.
      */
     void deleteLeftovers() throws IOException {
         List<Long> startsOver = offsets(START_OVER_SUFFIX);
@@ -132,15 +134,15 @@ record PartitionFiles(FileStore store, String directory) {
     }
 
     /**
-     * Name of the log file of a segment, compacted or with the batch in which the log starts, that is about to take the
-     * place of all segments that begin between the two offsets. Once it has this name durably there is no way back:
-     * nothing but the name says so, hence nothing can be torn.
+     * Returns the temporary name of a segment file that will replace all segments beginning between the two offsets. It
+     * is used for a compacted segment, or for one with the batch that contains the log start. The durable rename
+     * commits the swap, so there is no record that could be torn.
      */
     String swapPath(long baseOffset, long endOffset) {
         return path(baseOffset, "." + digits(endOffset) + SWAP_SUFFIX);
     }
 
-    /** Finishes the replacements by other segments that were under way. Their indexes are rebuilt. */
+    /** Finishes the segment swaps that were in progress. Their indexes are rebuilt. */
     void finishSwaps() throws IOException {
         for (String name : store.list(directory)) {
             boolean isSwap =
@@ -168,8 +170,8 @@ record PartitionFiles(FileStore store, String directory) {
     }
 
     /**
-     * Records durably that all there is goes and the log begins at this offset, with these producers, and then that the
-     * checkpoints count for nothing. From here on there is no way back; where the disk is full it was not recorded.
+     * Records durably that the log will be emptied and restart at this offset with these producers, and then
+     * invalidates the checkpoints. This commits the start-over. If the disk is full, nothing is recorded.
      */
     void beginStartOver(long offset, List<ProducerStates.Entry> producers) throws IOException {
         String path = path(offset, START_OVER_SUFFIX);
@@ -197,8 +199,8 @@ record PartitionFiles(FileStore store, String directory) {
     }
 
     /**
-     * Carries out the new start that {@link #beginStartOver} has recorded. One empty segment takes the place of those
-     * in the list, which stay there, closed, where that fails.
+     * Executes the start-over that {@link #beginStartOver} has recorded, and replaces the listed segments with an empty
+     * one. After a failure they stay in the list, closed.
      */
     void finishStartOver(long offset, List<Segment> segments) throws IOException {
         try {
@@ -234,8 +236,8 @@ record PartitionFiles(FileStore store, String directory) {
     }
 
     /**
-     * Records durably that batches below the log start are lost, and with them their producer states: before it is let
-     * in again, the replica has to start over with its leader's.
+     * Records durably that batches below the log start are lost, with their producer state. The replica must start over
+     * with its leader's state before it rejoins the ISR.
      */
     void recordLostProducers() throws IOException {
         WholeFile.replace(store, directory + "/" + LOST_PRODUCERS, new byte[0]);
@@ -289,7 +291,7 @@ record PartitionFiles(FileStore store, String directory) {
         }
     }
 
-    /** The name is durable with the directory's next fsync. */
+    /** Creates a journal mark, which becomes durable with the directory's next fsync. */
     void createMark(JournalMark mark) throws IOException {
         store.open(directory + "/" + mark.fileName(), FileStore.OpenMode.REPLACE)
                 .close();
@@ -313,7 +315,7 @@ record PartitionFiles(FileStore store, String directory) {
         WholeFile.replace(store, directory + "/" + COMPACTION, checkpoint.encode());
     }
 
-    /** When the first tombstone may go that a compaction has met; 0 where that is not known. */
+    /** Returns the earliest delete horizon of the compacted tombstones, or 0 if it is unknown. */
     long readTombstoneHorizon() throws IOException {
         Optional<List<String>> lines = CheckpointFile.read(store, directory + "/" + TOMBSTONE_HORIZON);
         return lines.filter(found -> found.size() == 1)
@@ -325,7 +327,10 @@ record PartitionFiles(FileStore store, String directory) {
         CheckpointFile.replace(store, directory + "/" + TOMBSTONE_HORIZON, List.of(Long.toString(horizonMs)));
     }
 
-    /** Empty if the file is missing or damaged: without it the replica is lost. */
+    /**
+     * Reads {@code partition.metadata}. Returns empty if it is missing or damaged, which means that the replica is
+     * lost.
+     */
     Optional<Metadata> readMetadata() throws IOException {
         String path = directory + "/" + METADATA;
         if (!store.exists(path)) {
@@ -344,7 +349,10 @@ record PartitionFiles(FileStore store, String directory) {
         return parseMetadata(fields);
     }
 
-    /** A topic id with a wrong digit would be another topic's, and the log be given away as unknown. */
+    /**
+     * Returns the checksum line. Without it, a corrupt topic id would make the log look unknown, and it would be
+     * deleted.
+     */
     private static String crcLine(String text) {
         CRC32C crc = new CRC32C();
         crc.update(text.getBytes(StandardCharsets.ISO_8859_1));
@@ -382,7 +390,7 @@ record PartitionFiles(FileStore store, String directory) {
         return (text + crcLine(text)).getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    /** Empty if the file is missing or damaged. */
+    /** Reads the leader epoch checkpoint, or returns empty if it is missing or damaged. */
     Optional<EpochHistory> readEpochs() throws IOException {
         return CheckpointFile.read(store, directory + "/" + EPOCHS).flatMap(EpochHistory::parse);
     }
@@ -407,7 +415,9 @@ record PartitionFiles(FileStore store, String directory) {
                 : OptionalLong.of(0);
     }
 
-    /** Records durably that the checkpoints count up to this offset only; one that is less, and still there, stays. */
+    /**
+     * Records durably that the checkpoints are valid only up to this offset, unless a lower one is already recorded.
+     */
     void writeTruncationPoint(long offset) throws IOException {
         OptionalLong before = readTruncationPoint();
         if (before.isPresent() && before.getAsLong() <= offset) {

@@ -65,17 +65,17 @@ public final class PartitionLog {
         this.upkeep = new LogUpkeep(contents, compactions);
     }
 
-    /** Any thread. */
+    /** Returns the topic name and partition number. Any thread. */
     public TopicPartition name() {
         return name;
     }
 
-    /** Any thread. */
+    /** Returns the topic id. Any thread. */
     public TopicId topicId() {
         return topicId;
     }
 
-    /** Other settings, from the next append on; the memory for the tail stays as it is. */
+    /** Applies new settings from the next append on. The size of the tail cache does not change. */
     public void reconfigure(LogConfig newer) {
         contents.reconfigure(newer);
     }
@@ -94,7 +94,7 @@ public final class PartitionLog {
         return appender.appendAsLeader(batch, header, leaderEpoch, nowMs);
     }
 
-    /** The same for a caller that has not decoded the header. */
+    /** Decodes a validated batch's header, and appends the batch as leader. */
     public AppendResult.Appended appendAsLeader(ByteBuffer batch, int leaderEpoch, long nowMs) throws IOException {
         return appendAsLeader(batch, BatchHeader.read(batch, batch.position()), leaderEpoch, nowMs);
     }
@@ -129,7 +129,10 @@ public final class PartitionLog {
         return checkSequence(header, SentSequences.NONE, 0);
     }
 
-    /** The same with the sequences sent beside the batch; see {@link ProducerStates#check(BatchHeader, SentSequences, long)}. */
+    /**
+     * Checks a batch, and the sequence information sent with it, against the producer states; see
+     * {@link ProducerStates#check(BatchHeader, SentSequences, long)}.
+     */
     public SequenceCheck checkSequence(BatchHeader header, SentSequences sent, long fromOffset) {
         return contents.producers().check(header, sent, fromOffset);
     }
@@ -144,7 +147,7 @@ public final class PartitionLog {
         return contents.producers().lastOf(producerId);
     }
 
-    /** Where a producer stands, also one that is not known. */
+    /** Returns a producer's state, even for an unknown producer. */
     public ProducerStatus producer(long producerId) {
         return contents.producers().status(producerId);
     }
@@ -160,8 +163,8 @@ public final class PartitionLog {
     }
 
     /**
-     * Below this offset every transaction has its marker below the high watermark. Neither above the high watermark nor
-     * held below the log start. The high watermark may fall only with a truncation.
+     * Returns the offset below which every transaction has its marker below the high watermark. It is limited to the
+     * high watermark, and otherwise at least the log start. The given high watermark may fall only with a truncation.
      */
     public long lastStableOffset(long highWatermark) {
         long stable = contents.producers().lastStableOffset(highWatermark);
@@ -192,8 +195,8 @@ public final class PartitionLog {
     }
 
     /**
-     * The same, but reads nothing if the first batch is larger than the limit allows. Batches from a file are shared
-     * with other readers, and are valid until the loan is closed.
+     * Reads whole batches from an offset, or nothing if the first is larger than the limit allows. Batches from a file
+     * are shared with other readers, and are valid until the loan is closed. Any thread.
      */
     public LogRead read(long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
             throws IOException {
@@ -201,7 +204,10 @@ public final class PartitionLog {
                 contents::view, v -> LogReader.read(v, offset, limit, endOffsetExclusive, memory));
     }
 
-    /** The same with the aborted transactions among the batches; the end must not be above the last stable offset. */
+    /**
+     * Reads whole batches together with their aborted transactions. The end must not be above the last stable offset.
+     * Any thread.
+     */
     public CommittedRead readCommitted(long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
             throws IOException {
         return LogReader.consistently(contents::view, view -> {
@@ -239,7 +245,10 @@ public final class PartitionLog {
         contents.publishRemote(committed);
     }
 
-    /** Any thread. Read it after {@link #logStartOffset}, which passes only what was committed before. */
+    /**
+     * Returns the range in remote storage. Call it after {@link #logStartOffset}, which advances only past records
+     * already committed there. Any thread.
+     */
     public RemoteSpan remote() {
         return contents.view().remote();
     }
@@ -260,7 +269,7 @@ public final class PartitionLog {
         return contents.view().logEndOffset();
     }
 
-    /** Any thread. All below it is on the disk, in a segment or in the journal. */
+    /** Returns the offset below which all records are durable, in a segment or in the journal. Any thread. */
     public long flushedOffset() {
         return contents.view().flushedOffset();
     }
@@ -270,7 +279,7 @@ public final class PartitionLog {
         return contents.view().sizeBytes();
     }
 
-    /** Any thread. Ascending; only epochs that have records. */
+    /** Returns the leader epochs that have records, ascending. Any thread. */
     public List<EpochStart> epochs() {
         return contents.view().epochs().starts();
     }
@@ -289,7 +298,7 @@ public final class PartitionLog {
         return contents.view().epochs().lastEpoch();
     }
 
-    /** Any thread. */
+    /** Describes the segments, oldest first. Any thread. */
     public List<SegmentInfo> segments() {
         return contents.view().segmentInfos();
     }
@@ -301,12 +310,15 @@ public final class PartitionLog {
         return LogReader.consistently(contents::view, view -> VerifiedRun.of(view, offset, bytesMax));
     }
 
-    /** Any thread. The offset at which reading can go on behind this damaged one. */
+    /** Returns the offset at which reading can continue after this damaged one. Any thread. */
     public long readableAfter(long damagedOffset) {
         return DamageEnd.after(contents.view(), damagedOffset);
     }
 
-    /** Any thread. Empty unless the batch at this offset is damaged, and another replica's batches fit its place. */
+    /**
+     * Plans a repair with another replica's batches. Returns empty unless the batch at this offset is damaged and they
+     * fit exactly. Any thread.
+     */
     public Optional<LogPatch> planPatch(long offset, ByteBuffer offered) throws IOException {
         return LogReader.consistently(contents::view, view -> LogPatch.plan(view, offset, offered));
     }
@@ -332,22 +344,22 @@ public final class PartitionLog {
     }
 
     /**
-     * Drops all from this offset on (from the beginning of the batch that holds it), durably. Returns the new log end.
-     * Blocks for a few fsyncs. Rounds begun before count for nothing. Does nothing from the log end on.
+     * Truncates the log durably before the batch that contains this offset, and returns the new log end. Blocks for a
+     * few fsyncs, and voids any flush round in flight. Does nothing for an offset at or beyond the log end.
      */
     public long truncateTo(long offset, long nowMs) throws IOException {
         return truncation.truncateTo(offset, nowMs);
     }
 
     /**
-     * Drops everything, durably; goes on at this offset, without tombstones below another, and with these producers.
-     * After a power cut it has not begun, or is carried out to its end.
+     * Empties the log durably, and restarts it at this offset with these producers. Its new records may lack tombstones
+     * below {@code tombstonesGoneBelow}. This is atomic across a power failure.
      */
     public void startOver(long offset, long tombstonesGoneBelow, List<ProducerStates.Entry> known) throws IOException {
         truncation.startOver(offset, tombstonesGoneBelow, known);
     }
 
-    // ---- upkeep
+    // ---- maintenance
 
     /**
      * Does the work that depends on time alone; about once a second. True if a segment was closed, by its age, and is
@@ -358,8 +370,8 @@ public final class PartitionLog {
     }
 
     /**
-     * Forgets producers that appended nothing for long. A clock that is wrong would have it forget them all, and take
-     * the next retry for new: only for a time that is to be trusted.
+     * Expires idle producers. Call it only with a trusted time: a wrong clock would expire them all, and their retries
+     * would be appended again.
      */
     public void expireProducers(long nowMs) {
         contents.budgeted().expire(contents.config().producerExpiry().toMillis(), nowMs);
@@ -370,7 +382,10 @@ public final class PartitionLog {
         return contents.budgeted().account();
     }
 
-    /** Why the leader cannot remember the producer of a client's batch now. Empty for a producer that it knows. */
+    /**
+     * Returns why the producer budget refuses a batch's new producer. Returns empty if the producer is known or
+     * accepted.
+     */
     public Optional<Failure> refusalOfProducer(
             BatchHeader batch, Supplier<Tenant> tenant, String clientId, long nowMs) {
         if (!batch.hasProducer() || contents.producers().knows(batch.producerId())) {
@@ -405,9 +420,8 @@ public final class PartitionLog {
     }
 
     /**
-     * Raises the log start; segments that lie wholly below it leave the log and wait in {@link #takeDiscarded}, the one
-     * that is written to with the next tick. False if the log start is there already. Beyond the log end nothing
-     * changes but up to it.
+     * Advances the log start, at most to the log end. Segments entirely below it are removed and queued for
+     * {@link #takeDiscarded}; the active one follows at the next tick. Returns false if the log start did not move.
      */
     public boolean advanceLogStart(long offset) throws IOException {
         return upkeep.advanceLogStart(offset);
@@ -451,7 +465,10 @@ public final class PartitionLog {
         upkeep.compacted(result);
     }
 
-    /** Compactions ask for this offset when they begin, and remove no marker that a follower there would miss. */
+    /**
+     * Sets the source of the lowest offset that a follower still needs. Each compaction reads it when it begins, and
+     * keeps the markers that such a follower would miss.
+     */
     public void keepMarkersFrom(LongSupplier offset) {
         upkeep.keepMarkersFrom(offset);
     }
@@ -466,7 +483,10 @@ public final class PartitionLog {
         return upkeep.compactionCheckpoint();
     }
 
-    /** A compaction here, even an unfinished one, has removed records only for newer ones below this offset. */
+    /**
+     * Returns an offset that bounds all compactions here, even unfinished ones: they have removed only records
+     * superseded below it.
+     */
     public long compactionReach() {
         return upkeep.compactionReach();
     }
@@ -488,19 +508,19 @@ public final class PartitionLog {
         return ledger.hasSealed() || ledger.unflushedBytes(contents.active()) >= UNFLUSHED_BYTES_MAX;
     }
 
-    /** Begins a round with the files that need an fsync; no other round may be under way. */
+    /** Begins a flush round for the files that need an fsync. No other round may be in flight. */
     public FlushRound beginFlush() {
         return beginFlush(Optional.empty());
     }
 
-    /** The same for a log that may use the journal of its directory. */
+    /** Begins a flush round that may use the directory's journal. No other round may be in flight. */
     public FlushRound beginFlush(Optional<LogJournal> journal) {
         return ledger.begin(contents.active(), contents.epochs(), contents.truncations(), journal);
     }
 
     /**
-     * Takes a round back after {@link FlushRound#run} returned or failed, and raises the flushed offset. False if the
-     * round counts for nothing: it failed, or a truncation came in between.
+     * Completes a round after {@link FlushRound#run} has returned or failed, and raises the flushed offset. Returns
+     * false if the round failed or a truncation has voided it.
      */
     public boolean completeFlush(FlushRound round) throws IOException {
         if (!ledger.complete(round, contents.truncations())) {
@@ -516,7 +536,8 @@ public final class PartitionLog {
     }
 
     /**
-     * Records the mode durably: {@code OS} before page caches count, {@code COMMIT} once all that counted is flushed.
+     * Records the flush mode durably: {@code OS} before unflushed records are acknowledged, and {@code COMMIT} once all
+     * such records are flushed.
      */
     public void recordFlushMode(FlushMode mode) throws IOException {
         if (mode != flushMode()) {
@@ -538,12 +559,12 @@ public final class PartitionLog {
         }
     }
 
-    /** The log start, as far as a restart finds it again. */
+    /** Returns the log start that would survive a restart. */
     public long recordedLogStart() {
         return contents.start().recorded();
     }
 
-    /** Flushes everything, side files included, and closes. No round may be under way. */
+    /** Flushes everything, including side files, and closes the log. No flush round may be in flight. */
     public void closeCleanly() throws IOException {
         contents.active().cutRemains();
         contents.active().seal();

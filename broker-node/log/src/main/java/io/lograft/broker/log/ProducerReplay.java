@@ -36,7 +36,7 @@ final class ProducerReplay {
         return replay.producers;
     }
 
-    /** Stands at the newest usable snapshot that is not above the offset, or else at the first segment. */
+    /** Starts a replay at the newest usable snapshot at or below the offset, or else at the first segment. */
     static ProducerReplay before(
             PartitionFiles files, List<Segment> segments, ProducerBudget budget, long offset, long nowMs)
             throws IOException {
@@ -63,7 +63,7 @@ final class ProducerReplay {
     private ProducerReplay from(List<ProducerStates.Entry> known, long at) {
         try (BudgetedProducers budgeted = new BudgetedProducers(name, budget, producers)) {
             for (ProducerStates.Entry entry : known) {
-                // A producer is judged by its last entry, so nothing is dropped between two of its entries.
+                // Expiry depends on a producer's last entry, so nothing is dropped between two of its entries.
                 if (!producers.knows(entry.producerId())) {
                     budgeted.added(nowMs);
                 }

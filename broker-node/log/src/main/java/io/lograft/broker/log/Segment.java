@@ -12,9 +12,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * One segment: a run of batches in a file, which grows at its end. {@link SegmentIndexes} finds them again. The
- * transactions that its markers abort are in memory, and are saved in a third index if there are any. Owned by the
- * partition loop; other threads read through a {@link SegmentView}.
+ * One log segment: an append-only file of batches, with its {@link SegmentIndexes}. The transactions that its markers
+ * abort are kept in memory, and saved in a transaction index if there are any. Owned by the partition loop; other
+ * threads read through a {@link SegmentView}.
  */
 final class Segment {
     private static final long MAX_OFFSET = Long.MAX_VALUE;
@@ -111,7 +111,7 @@ final class Segment {
         firstAppendMs = ms;
     }
 
-    /** The facts that retention decides by. */
+    /** Returns the properties that the retention policy needs. */
     RetainedSegment retained() {
         return new RetainedSegment(baseOffset, nextOffset, sizeBytes, maxTimestampMs(), lastAppendMs);
     }
@@ -120,7 +120,7 @@ final class Segment {
         lastAppendMs = ms;
     }
 
-    /** A time that lies ahead is that of a clock which was wrong. */
+    /** Caps the last append time at the present, since a later time came from a wrong clock. */
     void notAppendedAfter(long nowMs) {
         lastAppendMs = Math.min(lastAppendMs, nowMs);
     }
@@ -175,7 +175,7 @@ final class Segment {
         aborts = written;
     }
 
-    /** Their file was deleted. */
+    /** Records that the transaction index file was deleted and must be rewritten. */
     void abortsLost() {
         areAbortsUnwritten = aborts.count() > 0;
     }
@@ -216,8 +216,8 @@ final class Segment {
     }
 
     /**
-     * Takes the state from a summary of the segment's first part; the batches behind it have to be noted. False as
-     * above.
+     * Restores the state from a summary of the segment's first part, after which the later batches must be scanned.
+     * Returns false if the files do not match it.
      */
     boolean resumeBehind(SegmentSummary summary) throws IOException {
         return summary.baseOffset() == baseOffset
@@ -339,7 +339,10 @@ final class Segment {
         deleteAborts();
     }
 
-    /** A segment that is written aside has no aborts, and must leave the file of the one in the log alone. */
+    /**
+     * Deletes the transaction index if this segment has one. A temporary segment has none, and must not delete the live
+     * segment's.
+     */
     private void deleteAborts() throws IOException {
         if (aborts.count() > 0 || areAbortsUnwritten) {
             files.directory().writeAborts(baseOffset, AbortIndex.EMPTY);

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The three open files of a segment, from their creation to their deletion. It knows nothing of their content. */
+/** Creates, opens, renames and deletes a segment's log file and two index files, regardless of their content. */
 record SegmentFiles(PartitionFiles directory, long baseOffset, LogFile log, LogFile offsetIndex, LogFile timeIndex) {
     private static final List<String> KINDS =
             List.of(PartitionFiles.LOG_SUFFIX, PartitionFiles.INDEX_SUFFIX, PartitionFiles.TIME_INDEX_SUFFIX);
@@ -43,7 +43,7 @@ record SegmentFiles(PartitionFiles directory, long baseOffset, LogFile log, LogF
         }
     }
 
-    /** The log file comes first. */
+    /** Returns the three files, the log file first. */
     List<LogFile> all() {
         return List.of(log, offsetIndex, timeIndex);
     }

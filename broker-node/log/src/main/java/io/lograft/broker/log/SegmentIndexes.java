@@ -86,7 +86,7 @@ final class SegmentIndexes {
         isSpillPostponed = false;
     }
 
-    /** The same in the middle of other work, which a full disk must not stop: entries without room wait in memory. */
+    /** Writes buffered entries if there are many. On a full disk it keeps them in memory instead of failing. */
     void spillIfRoom() throws IOException {
         if (isSpillPostponed) {
             return;

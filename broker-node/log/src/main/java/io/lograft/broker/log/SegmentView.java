@@ -4,7 +4,7 @@ import io.lograft.broker.log.io.LogFile;
 import io.lograft.broker.log.state.AbortIndex;
 import java.io.IOException;
 
-/** The readers' view of a segment at one moment. */
+/** An immutable snapshot of a log segment, for reading threads. */
 record SegmentView(
         long baseOffset,
         long nextOffset,

@@ -16,7 +16,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The producer snapshots of a partition, with the summaries of segments behind them, as a recovery finds them. */
+/**
+ * Lists and reads a partition's producer snapshots during recovery, including the segment summary at the end of each.
+ */
 final class SnapshotFiles {
     private final PartitionFiles files;
     private final NavigableSet<Long> offsets;
@@ -64,7 +66,7 @@ final class SnapshotFiles {
         }
     }
 
-    /** The summary of the segment that begins at this offset that goes furthest, but not beyond an offset. */
+    /** Returns the newest summary at or below {@code to} of the segment with this base offset. */
     Optional<SegmentSummary> newestSummary(long baseOffset, long to) throws IOException {
         for (Long offset = offsets.floor(to); offset != null && offset >= baseOffset; offset = offsets.lower(offset)) {
             Optional<SegmentSummary> summary = summaryAt(offset).filter(known -> known.baseOffset() == baseOffset);

@@ -6,12 +6,12 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The batches appended last, kept in memory so that followers and consumers that are up to date never read the file.
- * Bounded by bytes and by age, and by the room that all logs share. Owned by the partition loop; other threads search a
+ * Caches a log's newest batches in memory, so that caught-up followers and consumers never read the file. It is bounded
+ * by size, by age, and by a budget that all logs share. Owned by the partition loop; other threads search a
  * {@link View}.
  *
- * <p>Slots of the array are written once, before a view that covers them is published. A dropped slot is set to null,
- * which readers of older views may or may not see: null sends them to the file.
+ * <p>Each array slot is written once, before a view that covers it is published. A dropped slot is set to null. Readers
+ * of older views may or may not see that, and read the file if they do.
  */
 final class Tail {
 

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds the producer states and each segment's aborted transactions when a log is opened. For one use.
+ * Rebuilds the producer states and each segment's aborted transactions when a log is opened. Used once.
  *
- * <p>A {@code .txnindex} file only saves work. It counts as far as the summary in a snapshot has its count and
- * checksum, and a summary also tells when there is no abort. What no summary vouches for is read from the log again.
+ * <p>A {@code .txnindex} file only saves work. It is trusted as far as a snapshot's summary confirms its count and
+ * checksum, and a summary also shows when there are no aborts. Everything else is read from the log again.
  */
 final class TransactionRecovery {
     private final PartitionFiles files;
@@ -81,7 +81,10 @@ final class TransactionRecovery {
         return index.isPresent() ? needed : segment.baseOffset();
     }
 
-    /** Compaction leaves no aborted record in a segment that it writes, nor in those before. */
+    /**
+     * Returns true if the segment was compacted after this summary. It then has no aborted records, nor have the
+     * segments before it.
+     */
     private boolean isCompactedSince(Segment segment, SegmentSummary summary) {
         return segment != segments.getLast()
                 && summary.nextOffset() == segment.nextOffset()
@@ -103,7 +106,7 @@ final class TransactionRecovery {
         LogReplay.segmentOf(segments, aborted.markerOffset()).aborted(aborted);
     }
 
-    /** A crash may leave the index of a segment that is gone, or entries of markers that are. */
+    /** Deletes transaction indexes that a crash has left for removed segments or markers. */
     private void deleteStale() throws IOException {
         for (long base : files.offsets(PartitionFiles.ABORTS_SUFFIX)) {
             String path = files.path(base, PartitionFiles.ABORTS_SUFFIX);

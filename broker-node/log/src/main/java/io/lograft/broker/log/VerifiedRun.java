@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Batches of one segment that were read from its file, and found intact.
+ * The result of verifying a range of batches in one segment file.
  *
- * @param nextOffset follows the last of them
- * @param damage what has ended the run, if anything
+ * @param nextOffset the offset after the last intact batch
+ * @param damage the damage that ended the verification, if any
  */
 public record VerifiedRun(long nextOffset, int sizeBytes, Optional<CorruptLogException> damage) {
     static VerifiedRun of(LogView view, long fromOffset, int bytesMax) throws IOException {

@@ -26,8 +26,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Finds what a source has changed in its ACLs and users since they were copied last. Only those changes are made here, so
- * what this cluster has added, changed or removed by itself stays. Pure.
+ * Plans the commands that apply a mirror source's changes to ACLs and users since the last copy. Only those changes are
+ * applied, so what was added, changed or removed locally is preserved. Pure.
  */
 public final class AccessMerge {
     /** So many entries with the longest names fit into one entry of the metadata log. */
@@ -126,7 +126,7 @@ public final class AccessMerge {
         }
         for (AccessEntry entry : onlyHere(source, here)) {
             long fingerprint = fingerprint(entry);
-            // The former password would otherwise still sign in with the other mechanism.
+            // The former password would otherwise still authenticate with the other mechanism.
             boolean isOutdated = entry instanceof StoredPassword password && withNewPassword.contains(password.user());
             if (gone.remove(fingerprint) || isOutdated) {
                 steps.add(new Step(false, Optional.of(entry), fingerprint));

@@ -15,7 +15,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 
 /**
- * Turns the steps of one attempt of a {@link ChangeOver} into changes of the metadata. Pure.
+ * Builds the metadata commands that persist the steps of one attempt at a mirror's promotion or failover
+ * ({@link ChangeOver}). Pure.
  *
  * @param isStored false below metadata version 6. There only the links change, each by a command of its own
  */

@@ -27,15 +27,15 @@ import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 
 /**
- * Decides how mirrored topics become writable, by a promotion or a failover. A promotion passes through all phases of
- * {@link Phase} in their order, but for SKIP_IDS. A failover has only those that need no source: STOP, SETTLE, SKIP_IDS,
- * COMPLETE and SPREAD.
+ * The state machine that makes mirrored topics writable, by a planned promotion or by a failover. A promotion passes
+ * through every {@link Phase} in order, except SKIP_IDS. A failover has only those that need no source: STOP, SETTLE,
+ * SKIP_IDS, COMPLETE and SPREAD.
  *
- * <p>Each change is stored before it is made, and COMPLETE is one entry of the metadata log. So if the broker dies,
- * either all topics are writable, or the metadata hold all that {@link ChangeOverUndo} needs. An obstacle or trouble
- * repeats its phase until the deadline, and then leads to that undo too.
+ * <p>Each change is persisted before it is made, and COMPLETE is one entry of the metadata log. So if the broker dies,
+ * either all topics are writable, or the metadata holds all that {@link ChangeOverUndo} needs. A phase that is blocked
+ * or fails is retried until the deadline, and then the attempt is undone too.
  *
- * <p>Pure. Owned by: its run.
+ * <p>Pure. Owned by: its runner.
  */
 public final class ChangeOver implements ChangeOverCore {
     static final long LOOK_MS = 200;
@@ -71,7 +71,7 @@ public final class ChangeOver implements ChangeOverCore {
         /** Stores their names. */
         ANNOUNCE,
         FREEZE,
-        /** Waits until the source stands still. */
+        /** Waits until the source's end offsets stop moving. */
         WATCH,
         /** Returns to WATCH unless the copy has reached the source's ends. */
         COMPARE,

@@ -2,9 +2,15 @@ package io.lograft.broker.mirror;
 
 import io.lograft.metadata.image.ClusterImage;
 
-/** A procedure that has one effect in progress at a time: a {@link ChangeOver}, or its {@link ChangeOverUndo}. */
+/**
+ * The common interface of the state machines for a mirror's promotion or failover ({@link ChangeOver}) and for its
+ * rollback ({@link ChangeOverUndo}). One effect is in flight at a time.
+ */
 public interface ChangeOverCore {
 
-    /** The next effect. The image has every change that the core was told is done. */
+    /**
+     * Takes the result of the last effect, and returns the next. The image includes every change that was reported as
+     * done.
+     */
     ChangeOverEffect on(ChangeOverEvent event, ClusterImage image, long nowMs);
 }

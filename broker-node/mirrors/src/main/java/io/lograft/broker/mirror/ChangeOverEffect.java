@@ -5,13 +5,16 @@ import io.lograft.metadata.command.MirrorChange;
 import java.util.List;
 import java.util.SortedSet;
 
-/** What a {@link ChangeOver} wants done next. Each effect names the event that answers it, unless it fails. */
+/**
+ * The next action of a mirror's promotion or failover ({@link ChangeOver}). Each effect's comment names the event that
+ * reports its success.
+ */
 public sealed interface ChangeOverEffect {
 
     /** Creates the source's new topics and partitions here. {@link ChangeOverEvent.TopicsSynced} */
     record SyncTopics() implements ChangeOverEffect {}
 
-    /** Asks the leaders here how far they are. {@link ChangeOverEvent.Surveyed} */
+    /** Collects the mirroring progress from this cluster's leaders. {@link ChangeOverEvent.Surveyed} */
     record Survey() implements ChangeOverEffect {}
 
     /** Asks the source whether its topics take records. {@link ChangeOverEvent.AccessRead} */
@@ -32,12 +35,12 @@ public sealed interface ChangeOverEffect {
     /** Submits the changes, and fails if one is refused. {@link ChangeOverEvent.Done} */
     record Submit(List<MirrorChange> changes) implements ChangeOverEffect {}
 
-    /** {@link ChangeOverEvent.Done} */
+    /** Waits for this time. {@link ChangeOverEvent.Done} */
     record Wait(long ms) implements ChangeOverEffect {}
 
     /** The run is over. These topics have become writable. */
     record Succeed(SortedSet<String> topics, List<String> notes) implements ChangeOverEffect {}
 
-    /** The run is over. */
+    /** Ends the run with a failure. */
     record Fail(RefusedException cause) implements ChangeOverEffect {}
 }

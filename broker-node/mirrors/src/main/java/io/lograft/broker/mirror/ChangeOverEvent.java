@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** The outcome of a {@link ChangeOverEffect}. */
+/** The result of a {@link ChangeOverEffect} during a mirror's promotion or failover. */
 public sealed interface ChangeOverEvent {
 
     /** The effect is carried out. It is also the first event of a run. */
@@ -39,7 +39,7 @@ public sealed interface ChangeOverEvent {
         UNKNOWN
     }
 
-    /** The refusals are lasting, such as for a missing right. Other trouble fails the whole effect. */
+    /** Lists the permanent refusals, such as for a missing permission. Any other error fails the whole effect. */
     record Altered(SortedMap<String, String> refusals) implements ChangeOverEvent {}
 
     record EndsRead(SortedMap<TopicPartition, Long> stableOffsets, SortedMap<TopicPartition, Long> highWatermarks)

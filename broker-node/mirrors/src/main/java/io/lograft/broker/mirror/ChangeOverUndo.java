@@ -67,13 +67,13 @@ public final class ChangeOverUndo implements ChangeOverCore {
         this.replacedAttempt = log.id();
     }
 
-    /** For the attempt's own run, which tries once and then fails with the cause. */
+    /** Creates the undo for a failed attempt's own run. It tries once, and then fails with the cause. */
     static ChangeOverUndo after(
             RefusedException cause, AttemptLog log, Collection<TopicId> topics, Set<String> frozen) {
         return new ChangeOverUndo(log, topics, frozen, Optional.of(cause));
     }
 
-    /** For a stored attempt that no run works on. It tries until it succeeds, or another attempt takes over. */
+    /** Creates the undo for an abandoned attempt. It retries until it succeeds, or another attempt takes over. */
     public static ChangeOverUndo ofAbandoned(MirrorProgress progress, long id, BrokerId self) {
         ChangeOverUndo undo = new ChangeOverUndo(
                 new AttemptLog(progress.mirror(), id, self.value(), true), List.of(), Set.of(), Optional.empty());

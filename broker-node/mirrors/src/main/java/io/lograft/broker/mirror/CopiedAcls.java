@@ -17,8 +17,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The ACLs that a mirror takes from its source. It takes none if one that denies would have no effect here, because
- * the rest would then admit users whom the source refuses. Pure.
+ * The ACLs that a mirror copies from its source. It copies none if a DENY rule would have no effect here, because the
+ * rest would then admit users whom the source refuses. Pure.
  *
  * @param rules those that deny come first, so that an interrupted copy admits too few users and not too many
  * @param notes sentences for the operator

@@ -4,7 +4,7 @@ import io.lograft.metadata.command.TopicLink;
 import io.lograft.record.RecordBatch;
 import java.util.List;
 
-/** What a {@link PartitionCopy} wants done, in order. */
+/** An action that a mirrored partition's {@link PartitionCopy} returns for its shell to carry out, in order. */
 public sealed interface CopyEffect {
 
     /** Appends the batches, only if the log ends at the first one's offset. They follow each other without a gap. */

@@ -1,19 +1,19 @@
 package io.lograft.broker.mirror;
 
-/** What happens to a {@link PartitionCopy}. */
+/** An input to a mirrored partition's state machine, {@link PartitionCopy}. */
 public sealed interface CopyEvent {
 
     /**
-     * The own log was read, as the copy asked for.
+     * The tail of the local log was read, as the core requested.
      *
-     * @param keepsRecords true if it has a retention of its own
+     * @param keepsRecords true if the local topic has its own retention
      * @param tombstoneMs the source's {@code delete.retention.ms}
-     * @param behindMs the time since the stored time at which the copy had everything; 0 if there is none
+     * @param behindMs the time since the copy was last recorded as caught up; 0 if it never was
      */
     record Opened(OwnTail tail, boolean isCompacted, boolean keepsRecords, long tombstoneMs, long behindMs)
             implements CopyEvent {}
 
-    /** The read that the copy asked for is on its way. */
+    /** The requested fetch is in flight. */
     record ReadSent() implements CopyEvent {}
 
     record Answered(SourceAnswer answer) implements CopyEvent {}

@@ -4,8 +4,8 @@ import io.lograft.record.RecordBatch;
 import java.util.List;
 
 /**
- * How far a copy is behind. The lag in time is the time since the copy last had everything that the source had. So it
- * also grows while the source does not answer, and it needs neither the source's clock nor the producers'. Pure.
+ * Tracks how far a mirrored partition is behind its source. The lag is the time since the copy was last caught up. So
+ * it also grows while the source is unreachable, and needs neither the source's clock nor the producers'. Pure.
  */
 public final class CopyLag {
     private static final long NONE = -1;
@@ -26,12 +26,12 @@ public final class CopyLag {
         inheritedMs = nowMs;
     }
 
-    /** An earlier leadership has last had everything at this time. */
+    /** Records when an earlier leader was last caught up. */
     void inherit(long atMs) {
         inheritedMs = Math.min(inheritedMs, atMs);
     }
 
-    /** The time since the copy last had everything, under this leadership or an earlier one. */
+    /** Returns the time since the copy was last caught up, under this leader or an earlier one. */
     public long incompleteMillis(long nowMs) {
         return nowMs - (wasEverComplete ? completeAtMs : inheritedMs);
     }
@@ -64,12 +64,12 @@ public final class CopyLag {
         return sourceEndOffset;
     }
 
-    /** The time since the copy last had everything, or since this leadership began. */
+    /** Returns the time since the copy was last caught up, or since this leadership began. */
     long watchedMillis(long nowMs) {
         return nowMs - completeAtMs;
     }
 
-    /** Until a backlog is worked off for the first time, only the timestamp of its records tells how old it is. */
+    /** Returns the lag. Until the first backlog is worked off, its age is taken from the records' timestamps. */
     public long millis(long nowMs, long wallMs) {
         boolean isInBacklog = !wasEverComplete && goalOffset != NONE && newestRecordWallMs > 0;
         return Math.max(watchedMillis(nowMs), isInBacklog ? wallMs - newestRecordWallMs : 0);

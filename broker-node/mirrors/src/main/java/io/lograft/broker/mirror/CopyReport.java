@@ -3,7 +3,7 @@ package io.lograft.broker.mirror;
 import io.lograft.model.TopicPartition;
 
 /**
- * What a partition's leader has reported on its copy.
+ * The state and lag of one mirrored partition, as its leader reports them.
  *
  * @param state one of the words below, as {@code mirror.proto} lists them
  * @param endOffset the offset after the committed records; -1 if it is not known

@@ -9,9 +9,9 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * Sizes the fetches of one mirror. It has one at a time under way to each broker of its source, so the size of that fetch
- * is its window. A window doubles while the source fills it quickly, and shrinks on a slow or idle link. The open fetches
- * and the records that wait for their commit stay within the mirror's memory. Pure; for one thread.
+ * Sizes a mirror's fetch requests. One fetch is in flight to each source broker, and its size is that broker's window.
+ * A window doubles while the source fills it quickly, and shrinks on a slow or idle link. In-flight fetches and
+ * uncommitted records stay within the mirror's memory. Pure; not thread-safe.
  */
 public final class FetchWindows {
     private static final int FIRST_BYTES = 1 << 20;
@@ -21,7 +21,7 @@ public final class FetchWindows {
     /** A fetch that takes ten times as long still ends before its timeout. */
     private static final long FETCH_MS_GOAL = 2_000;
 
-    /** A partition whose replicas stall holds two answers, and the other partitions need room for a third. */
+    /** A partition whose replicas stall holds two responses, and the other partitions need room for a third. */
     private static final int WINDOWS_PER_BROKER = 3;
 
     private static final int THROTTLED_FETCHES_PER_SECOND = 4;
@@ -37,7 +37,10 @@ public final class FetchWindows {
     private static final class Link {
         private long windowBytes = FIRST_BYTES;
 
-        /** A source sends its first batch whatever its size. This is the last answer if it was larger than asked. */
+        /**
+         * The size of the last response, if it was larger than requested. A source sends its first batch whatever its
+         * size.
+         */
         private long oversizeBytes;
 
         /** 0 unless a fetch is open. */
@@ -80,7 +83,7 @@ public final class FetchWindows {
         return OptionalInt.of(bytes);
     }
 
-    /** A fetch that has failed has received nothing. */
+    /** Ends a fetch, and adjusts the window. Pass 0 bytes for a failed one. */
     public void close(int broker, long receivedBytes, long nowMs) {
         Link link = link(broker);
         long tookMs = Math.max(nowMs - link.sentAtMs, FETCH_MS_GOAL / 2);

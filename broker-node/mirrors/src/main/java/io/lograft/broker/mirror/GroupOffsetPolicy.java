@@ -8,14 +8,15 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Decides which of a source's committed offsets are committed here.
+ * Decides which of the source cluster's group offsets a mirror commits in this cluster.
  *
  * <ul>
  *   <li>An offset is never beyond the copied records, or its consumer would reset after a failover.
  *   <li>A group that has moved here does not fall back to its last offset at the source, even while it has no members.
  * </ul>
  *
- * It remembers what it has handled. Without that memory it only moves offsets forward. Pure; for one thread.
+ * <p>It tracks the offsets that it has handled. Without that history it only moves offsets forward. Pure; not
+ * thread-safe.
  */
 public final class GroupOffsetPolicy {
     /** An offset that does not change is committed again after this time, or it would expire here. */
@@ -25,7 +26,10 @@ public final class GroupOffsetPolicy {
 
     private final Map<String, Map<TopicPartition, Handled>> handled = new HashMap<>();
 
-    /** The offsets that need a look at the group here; {@code ends} has the partitions that are being mirrored. */
+    /**
+     * Returns the source offsets that must be compared with the local group's; {@code ends} has the partitions that are
+     * being mirrored.
+     */
     public Map<TopicPartition, Position> due(
             String group, Map<TopicPartition, Position> source, Map<TopicPartition, Long> ends, long nowMs) {
         Map<TopicPartition, Position> due = new TreeMap<>();
@@ -74,7 +78,7 @@ public final class GroupOffsetPolicy {
         handled.keySet().retainAll(groups);
     }
 
-    /** Null if there is none. */
+    /** Returns the last handled offset, or null. */
     private Handled last(String group, TopicPartition partition) {
         return handled.getOrDefault(group, Map.of()).get(partition);
     }

@@ -12,8 +12,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Collects the groups that could skip records after a failover. Such a group has no offset here yet, so that its
- * consumers may start at the log end, or it has an offset that is ahead of the copied outputs. Pure; for one thread.
+ * Collects the consumer groups that could skip records after a mirror's failover. Such a group either has no offset
+ * here yet, so its consumers may start at the log end, or has one that is ahead of its copied output. Pure; not
+ * thread-safe.
  */
 public final class GroupsAtRisk {
     /** The list must fit into one entry of the metadata log. */

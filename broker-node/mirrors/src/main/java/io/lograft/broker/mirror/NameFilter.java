@@ -12,7 +12,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Says which topics and groups a mirror copies. Immutable. */
+/** Selects the topics and groups that a mirror copies, by regular expressions. Immutable. */
 public final class NameFilter {
     private static final int PATTERNS_MAX = 1_000;
     private static final int CHARS_MAX = 100_000;
@@ -113,7 +113,10 @@ public final class NameFilter {
                 .toList();
     }
 
-    /** The same for groups. A list is judged by its parts. */
+    /**
+     * Returns a warning for each group pattern that matches none of the source's groups. A comma-separated list is
+     * checked part by part.
+     */
     public List<String> notesOnGroups(Collection<String> names) {
         List<Pattern> single = groups.stream()
                 .filter(pattern -> parts(pattern.pattern()).equals(List.of(pattern.pattern())))

@@ -11,14 +11,14 @@ import java.util.SortedMap;
 import java.util.stream.Collectors;
 
 /**
- * Holds the offsets of a source's groups back until the records that were written before them are copied.
+ * Holds mirrored group offsets back until the records that were written before them are mirrored too.
  *
- * <p>A stage commits an offset only after its output is acknowledged. So that output lies below the high watermarks that
- * the source has after the offset was read. Once every copy has reached those, a failover cannot make the stage skip
- * input whose output is missing. The source does not tell which group writes to which topic, so all groups wait for all
- * partitions. A partition that lags or is stuck makes the offsets older, and never wrong.
+ * <p>A group that writes to other topics commits an offset only after its output is acknowledged. That output therefore
+ * lies below the source's high watermarks as read after the offset. Once every partition is copied that far, a failover
+ * cannot make the group skip input whose output is missing. The source does not reveal which group writes where, so all
+ * groups wait for all partitions. A lagging partition makes the offsets older, but never wrong.
  *
- * <p>Pure; for one thread.
+ * <p>Pure; not thread-safe.
  */
 public final class OffsetBarrier {
 
@@ -45,11 +45,14 @@ public final class OffsetBarrier {
 
     /** The mirrored partitions here. */
     public interface Copies {
-        /** The known ends of the copies of the very topics that the reading has seen. */
+        /** Returns the known local end offsets, for only the topic incarnations that the snapshot saw. */
         Map<TopicPartition, Long> endsFor(Reading reading);
     }
 
-    /** A copy that has failed may differ from the source at any offset, so it reaches no reading. */
+    /**
+     * Builds the view from the leaders' reports. A failed copy may differ from the source at any offset, so it reaches
+     * no snapshot.
+     */
     public static Copies copies(ClusterImage image, List<CopyReport> reports) {
         return reading -> reports.stream()
                 .filter(copy -> copy.endOffset() >= 0 && !copy.state().equals(CopyReport.FAILED))
@@ -63,12 +66,12 @@ public final class OffsetBarrier {
                 .collect(Collectors.toMap(CopyReport::partition, CopyReport::endOffset));
     }
 
-    /** A copy that always lags never reaches the newest reading, so the oldest is kept too. Null if none waits. */
+    /** A copy that always lags never reaches the newest snapshot, so the oldest is kept too. Null if none waits. */
     private Reading oldest;
 
     private Reading newest;
 
-    /** Null before the first. */
+    /** The snapshot that was reached last; null before the first. */
     private Reading inEffect;
 
     public void add(Reading reading) {
@@ -77,7 +80,7 @@ public final class OffsetBarrier {
     }
 
     /**
-     * The newest reading that the copies have reached. That may be the one that is in effect already, whose offsets must
+     * Returns the newest snapshot that the copies have reached. It may be the one already in effect, whose offsets must
      * not expire here while newer ones wait.
      */
     public Optional<Reading> reached(Copies copies) {
@@ -93,12 +96,15 @@ public final class OffsetBarrier {
                 .filter(reading -> reading.behind(copies).isEmpty());
     }
 
-    /** The newest reading, unless it has been reached. */
+    /** Returns the newest snapshot, unless it has been reached. */
     public Optional<Reading> waiting() {
         return Optional.ofNullable(newest);
     }
 
-    /** The reading that was reached last, if a topic has been deleted here since and is not copied that far again. */
+    /**
+     * Returns the snapshot that was reached last, if a topic has since been deleted here and is not copied that far
+     * again.
+     */
     public Optional<Reading> overtaken(Copies copies) {
         return Optional.ofNullable(inEffect)
                 .filter(reading -> copies.endsFor(reading).entrySet().stream()

@@ -7,11 +7,17 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.util.Collection;
 
-/** The two copies of a source's offsets, which may run at the same time on different brokers. Pure. */
+/**
+ * Distinguishes a mirror's periodic sync of group offsets from the final one of a promotion. They may run concurrently
+ * on different brokers. Pure.
+ */
 public enum OffsetCopy {
-    /** Repeats while the topics are mirrored. Its offsets may be older than those of the last copy, and must not replace them. */
+    /**
+     * Repeats while the topics are mirrored. Its offsets may be older than those of the final sync, and must not
+     * replace them.
+     */
     REGULAR,
-    /** That of a promotion, after the topics have stopped. */
+    /** The final sync of a promotion, after the topics have stopped. */
     LAST;
 
     /** To be called right before offsets are changed here. It throws a {@link RefusedException} that can be retried. */

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.function.LongFunction;
 
 /**
- * The end of a mirrored partition's own log, all of it committed. It is compared with the source before anything is
- * appended, because an end offset does not tell which records lie before it.
+ * The committed tail of a mirrored partition's local log. It is compared with the source before anything is appended,
+ * because equal offsets do not prove equal records.
  *
  * @param batches the last batch with records, if it lies near the end. No record follows it
  */

@@ -7,20 +7,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides how one leadership of one partition copies its source. Its position is the end of its own
- * log. After any trouble it reads that end again, and compares it with the source before it appends.
+ * The state machine that mirrors one partition from the source cluster, during one local leadership. It fetches from
+ * the local log end. After any error it rereads the local tail, and compares it with the source before it appends.
  *
  * <pre>
- * STOPPED  → OPENING   the metadata want it copied
- * OPENING  → CHECKING  the own tail was read
+ * STOPPED  → OPENING   the metadata enables mirroring
+ * OPENING  → CHECKING  the local tail was read
  * CHECKING → COPYING   the source has the same records there
- * any      → OPENING   trouble on either side
+ * any      → OPENING   an error on either side
  * any      → FAILED    the source has lost records that were copied, was replaced, or has a batch that cannot be copied,
  *                      or it may have removed tombstones that were not copied
- * any      → STOPPED   the metadata no longer want it copied
+ * any      → STOPPED   the metadata disables mirroring
  * </pre>
  *
- * Pure. Owned by: the mirror's fetcher.
+ * <p>Pure. Owned by: the mirror's fetcher.
  */
 public final class PartitionCopy {
     static final long RETRY_MS = 500;
@@ -65,16 +65,19 @@ public final class PartitionCopy {
     private boolean isReading;
     private int appendCount;
 
-    /** Null before the first one. */
+    /** The last such event; null before the first. */
     private CopyEvent.Opened opened;
 
     /** The tail is known to be equal below this offset. */
     private long checkedOffset;
 
-    /** The check found nothing to compare, so the next read asks whether the source's log reaches the own end. */
+    /** The check found nothing to compare, so the next fetch tests whether the source's log reaches the local end. */
     private boolean isProbing;
 
-    /** The copy has failed for that reason in this backlog, so a resume means that the operator accepts it. */
+    /**
+     * True if the copy has already failed for possibly missed tombstones in this backlog, so a resume means that the
+     * operator accepts the risk.
+     */
     private boolean hasWarnedOfTombstones;
 
     /** The copy has all that the source gives to committed readers, and the source has more. */
@@ -127,7 +130,7 @@ public final class PartitionCopy {
         }
     }
 
-    /** True if the shell is to answer with {@link CopyEvent.Opened}, once all of the own log is committed. */
+    /** Returns true if the shell must send {@link CopyEvent.Opened}, once the whole local log is committed. */
     public boolean needsOwnTail(long nowMs) {
         return phase == Phase.OPENING && !isReading && appendCount == 0 && nowMs >= retryAtMs;
     }
@@ -358,7 +361,7 @@ public final class PartitionCopy {
         return trouble;
     }
 
-    /** Why the copy lags, or last lagged, though it is in no trouble; empty if that is not known. */
+    /** Returns why the copy lags, or last lagged, without an error; empty if unknown. */
     public String causeOfLag(long nowMs) {
         if (lag.watchedMillis(nowMs) < NOTABLE_LAG_MS) {
             return "";

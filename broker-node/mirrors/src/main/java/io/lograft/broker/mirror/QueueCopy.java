@@ -23,8 +23,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What a queue of the source is to be here. Its starts pass the {@link OffsetBarrier} like a group's offsets. A partition
- * for which none has passed begins at its first record, so a failover can repeat jobs, but skips none. Pure.
+ * The settings and start offsets that a mirror gives to its copy of a source queue. Start offsets pass the
+ * {@link OffsetBarrier} like a group's offsets. Until one has passed, the partition starts at its first record, so a
+ * failover can repeat jobs but skips none. Pure.
  *
  * @param starts {@link #UNKNOWN} leaves a partition as it is, if the queue has started on it here
  * @param notes sentences about what is not copied

@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The outcome of comparing a range of offsets here and at the source, record by record. Pure.
+ * Compares an offset range of a mirrored partition with its source, record by record, and holds the result. Pure.
  *
  * @param unmatchedCount records that only one side has, for a good reason
  */

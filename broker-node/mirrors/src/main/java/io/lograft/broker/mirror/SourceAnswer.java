@@ -3,7 +3,7 @@ package io.lograft.broker.mirror;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** What a source answers to a read of one partition. */
+/** The source cluster's response to a mirror's fetch of one partition. */
 public sealed interface SourceAnswer {
     default int sizeBytes() {
         return this instanceof Records records ? records.bytes().remaining() : 0;
@@ -31,6 +31,6 @@ public sealed interface SourceAnswer {
     /** The source has sent nothing, because the mirror is over its quota there. The connection waits by itself. */
     record Throttled() implements SourceAnswer {}
 
-    /** Trouble that may pass, such as a change of leader. */
+    /** A possibly transient error, such as a leader change. */
     record Unavailable(String reason) implements SourceAnswer {}
 }

@@ -21,8 +21,9 @@ import java.util.Queue;
 import java.util.Set;
 
 /**
- * The batches of a source's answer that a {@code read_committed} consumer sees, checked, in format version 2, and
- * without their producers. Pure, but it changes the answer's bytes.
+ * Prepares the batches of a mirror's fetch response for appending. It keeps those that a {@code read_committed}
+ * consumer sees, validates them, converts them to format version 2, and strips their producer ids. Pure, but it
+ * modifies the response's bytes.
  */
 public final class SourceBatches {
     /** An empty batch stands for 2^31 offsets, so a longer gap would take megabytes. No real log has one. */
@@ -40,7 +41,7 @@ public final class SourceBatches {
     private boolean hasHoles;
     private Optional<String> fault = Optional.empty();
 
-    /** Reads the answer to a read at this offset, up to the first batch that is cut off or cannot be copied. */
+    /** Parses the response to a fetch at this offset, up to the first batch that is truncated or cannot be copied. */
     public SourceBatches(SourceAnswer.Records answer, long offset) {
         nextOffset = offset;
         abortsAhead.addAll(answer.aborted());

@@ -74,13 +74,16 @@ public interface SourceCluster extends AutoCloseable {
      */
     record Acls(List<AccessRule> rules, List<String> foreign, List<String> foreignDenials) {}
 
-    /** With all topics. */
+    /** Fetches the source's metadata for all topics. */
     CompletableFuture<SourceView> view();
 
-    /** With these topics only. */
+    /** Fetches the source's metadata for these topics. */
     CompletableFuture<SourceView> view(Collection<String> topics);
 
-    /** Has an answer for each read, and never fails. The first batch is returned even if it is larger than asked. */
+    /**
+     * Fetches records, with one result for each read. Never fails. The first batch is returned even if it exceeds the
+     * limit.
+     */
     CompletableFuture<Map<TopicPartition, SourceAnswer>> fetch(int broker, List<Read> reads, int waitMs, int bytesMax);
 
     CompletableFuture<Map<TopicPartition, Long>> offsets(int broker, Collection<TopicPartition> partitions, Edge edge);
@@ -98,7 +101,7 @@ public interface SourceCluster extends AutoCloseable {
 
     CompletableFuture<Acls> acls(int broker);
 
-    /** All ACLs, passwords, members of roles, blocks and quotas. Only a Lograft tells them. */
+    /** Reads all ACLs, passwords, role members, blocked users and quotas. Only a Lograft source supports this. */
     CompletableFuture<List<AccessEntry>> users(int broker);
 
     /** Sends and receives, for this long at most. */
@@ -119,7 +122,7 @@ public interface SourceCluster extends AutoCloseable {
         }
     }
 
-    /** Fails what is still open. */
+    /** Closes the client, and fails all pending futures. */
     @Override
     void close();
 }

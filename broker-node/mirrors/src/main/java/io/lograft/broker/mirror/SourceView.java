@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * The metadata of a source.
+ * The metadata of a mirror's source cluster: its id, live brokers, topics and partition leaders.
  *
  * @param brokers the ids of those that are live; never empty
  * @param refusals why the source does not describe a topic, unless it has no such topic
@@ -48,7 +48,7 @@ public record SourceView(
                         partition.topic(), "topic " + partition.topic() + " no longer exists at the source");
     }
 
-    /** Says so if another cluster answers at the source's address. */
+    /** Returns an error message if a different cluster responds at the source's address. */
     public Optional<String> replacement(Mirror mirror) {
         Mirror.Source source = mirror.source();
         return clusterId.equals(source.clusterId())
@@ -65,12 +65,12 @@ public record SourceView(
         return this;
     }
 
-    /** An old source has no topic ids. */
+    /** Returns true if the ids are equal or one is missing, as with an old source that has no topic ids. */
     static boolean mayBeSame(TopicId one, TopicId other) {
         return one.equals(other) || List.of(one, other).contains(TopicLink.Origin.NO_ID);
     }
 
-    /** Says so if the cluster, or the topic in it, is not the one that has been copied. */
+    /** Returns an error message if the cluster, or the topic in it, is not the one that has been copied. */
     public Optional<String> replacement(Mirror mirror, TopicLink link, String topic) {
         TopicId copied = link.origin().topicId();
         return replacement(mirror)

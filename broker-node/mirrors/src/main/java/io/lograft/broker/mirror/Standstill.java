@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Decides whether some topics of a source stand still, and are copied to their ends. Pure. */
+/**
+ * Checks, during a mirror's promotion, that writes to the source's topics have stopped and that the copies have reached
+ * their ends. Pure.
+ */
 final class Standstill {
     /** Kafka cannot refuse producers, so a quiet time is the only sign that they have stopped. */
     static final long QUIET_MS = 2_000;
@@ -16,7 +19,7 @@ final class Standstill {
     private List<TopicPartition> lastMoved = List.of();
     private long movedAtMs;
 
-    /** Says what keeps the topics from standing still; empty once they do. */
+    /** Returns why the topics are not idle yet (recent writes, or an open transaction), or empty once they are. */
     Optional<String> look(ChangeOverEvent.EndsRead source, long nowMs) {
         if (!source.highWatermarks().equals(ends)) {
             lastMoved = differing(source.highWatermarks(), ends);

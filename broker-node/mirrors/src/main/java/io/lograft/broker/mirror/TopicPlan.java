@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** What a mirror does about one topic of its source. Pure. */
+/**
+ * A mirror's decision for one source topic, such as to create it, keep following it, reverse its direction, or skip it.
+ * Pure.
+ */
 public sealed interface TopicPlan {
 
     /** Creates it here. */
@@ -103,8 +106,8 @@ public sealed interface TopicPlan {
     }
 
     /**
-     * After a way back, each side has a link to the other, and only the later one counts. Following the earlier one would
-     * replace the topic that is in use by the one that was given up. A promotion leaves its source read-only.
+     * Returns true if the source's link is the older one. After a reversal each side has a link to the other, and
+     * following the older would replace the live topic with the abandoned one. A promotion leaves its source read-only.
      */
     private static boolean isOutdated(TopicLink offered, Offer offer, Optional<TopicLink> own) {
         if (own.isEmpty() || !own.get().origin().topicId().equals(offer.topic().id())) {

@@ -1,11 +1,12 @@
 /**
- * The decisions of a mirror, which copies another cluster's topics with their offsets. Pure.
+ * The logic of mirrors, which copy another cluster's topics and preserve their offsets. Pure.
  *
  * <p>{@link io.lograft.broker.mirror.PartitionCopy} decides what one partition fetches and appends, and when it must
- * stop. {@link io.lograft.broker.mirror.TopicPlan} decides which topics are created or changed, and {@link
- * io.lograft.broker.mirror.GroupOffsetPolicy} which offsets are committed, once {@link
- * io.lograft.broker.mirror.OffsetBarrier} lets them pass. {@link io.lograft.broker.mirror.ChangeOver} makes the topics
- * writable, and {@link io.lograft.broker.mirror.ChangeOverUndo} cleans up if it fails or its broker dies. {@link
- * io.lograft.broker.mirror.SourceCluster} is the port to the source. Package {@code mirror.runtime} is the shell.
+ * stop. {@link io.lograft.broker.mirror.TopicPlan} decides which topics are created or changed, and
+ * {@link io.lograft.broker.mirror.GroupOffsetPolicy} which offsets are committed, once
+ * {@link io.lograft.broker.mirror.OffsetBarrier} lets them pass. {@link io.lograft.broker.mirror.ChangeOver} makes the
+ * topics writable, and {@link io.lograft.broker.mirror.ChangeOverUndo} cleans up if it fails or its broker dies.
+ * {@link io.lograft.broker.mirror.SourceCluster} is the port to the source. Package {@code mirror.runtime} is the
+ * shell.
  */
 package io.lograft.broker.mirror;

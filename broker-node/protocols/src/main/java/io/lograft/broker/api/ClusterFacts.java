@@ -10,16 +10,19 @@ import io.lograft.proto.v1.BrokerEndpoint;
 import io.lograft.proto.v1.LeaderHint;
 import java.util.Optional;
 
-/** This broker's view of the cluster, for the services. Safe for use by several threads. */
+/**
+ * Gives the gRPC services this broker's view of the cluster: leaders, broker endpoints and the metadata version.
+ * Thread-safe.
+ */
 public interface ClusterFacts extends Leaderships {
 
     /** See {@link io.lograft.metadata.command.MetadataVersion}. */
     int metadataVersion();
 
-    /** Where clients reach a broker. */
+    /** Returns the endpoint at which clients reach a broker. */
     Optional<BrokerEndpoint> endpoint(BrokerId broker);
 
-    /** The hint for a partition that is led elsewhere; without a leader where that is not known. */
+    /** Returns the leader hint for a partition that another broker leads. The hint has no leader if that is unknown. */
     default LeaderHint hint(Optional<BrokerId> leader, int leaderEpoch) {
         LeaderHint.Builder hint = LeaderHint.newBuilder().setLeaderEpoch(leaderEpoch);
         leader.flatMap(this::endpoint).ifPresent(hint::setLeader);

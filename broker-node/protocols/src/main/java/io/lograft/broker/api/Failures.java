@@ -5,16 +5,16 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.wire.ErrorCodes;
 
-/** Failures of a part of a reply. */
+/** Builds the protobuf {@code Failure} that reports the error of one item in a gRPC response. */
 public final class Failures {
     private Failures() {}
 
-    /** One failure. */
+    /** Builds a failure from an error code and a message. */
     public static io.lograft.proto.v1.Failure of(ErrorCode code, String message) {
         return ErrorCodes.failure(code, message);
     }
 
-    /** A refusal by the controller. */
+    /** Converts the controller's rejection of a command. */
     public static io.lograft.proto.v1.Failure of(CommandReply refusal) {
         return of(refusal.error(), refusal.message());
     }

@@ -1,5 +1,5 @@
 /**
- * The gRPC services of a broker, one class for each service of the .proto files: they decode, validate and hand over,
- * and decide nothing. Callbacks come on network threads and never block.
+ * The gRPC services of a broker, with one class for each service in the .proto files. They decode, validate and
+ * delegate requests, and make no decisions. Their callbacks run on network threads and never block.
  */
 package io.lograft.broker.api;

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The threads for one kind of call. A tenant that has all it may have leaves a third as many to the others. Safe for use
- * by several threads.
+ * Runs one kind of simple API call on threads, and limits the concurrent calls of each tenant. A tenant at its limit
+ * leaves a third as many slots for the others. Thread-safe.
  */
 final class CallPlaces implements AutoCloseable {
     private final Limit limit;
@@ -27,7 +27,7 @@ final class CallPlaces implements AutoCloseable {
         this.refusals = refusals;
     }
 
-    /** Runs the call soon, or returns its refusal. {@code afterwards} runs in both cases. */
+    /** Starts the call, or returns a BUSY error if no slot is free. {@code afterwards} runs in both cases. */
     Optional<StatusRuntimeException> run(Tenant tenant, Runnable call, Runnable afterwards) {
         Pool.Lease place = places.lease(tenant);
         boolean isTaken = place.tryTake(1)

@@ -3,8 +3,9 @@ package io.lograft.broker.gateway;
 import io.grpc.stub.StreamObserver;
 
 /**
- * Passes a stream's events on, and tells whether a first request came. A stream gets its thread only then, when the
- * gate has judged that request, so a client without rights cannot hold one. Called by one thread at a time.
+ * Wraps a stream of the simple API, and runs a start action when its first request arrives. The stream gets its thread
+ * only then, after that request is authorized, so an unauthorized client cannot hold a thread. Called by one thread at
+ * a time.
  */
 final class FirstRequest<Q> implements StreamObserver<Q> {
     private final StreamObserver<Q> session;

@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How a Publish or Subscribe stream begins and ends. Requests are read one by one, so that a subclass can pause the
- * reading. A stream ends once, whether the client, the stream's thread or the broker ends it. For all threads.
+ * The common lifecycle of the simple API's Publish, Subscribe and Work streams. Requests are read one at a time, so
+ * that a subclass can pause reading. A stream ends exactly once, whether the client, the stream's thread or the broker
+ * ends it. Thread-safe.
  */
 abstract class GatewaySession<Q, R> implements StreamObserver<Q> {
     private static final Logger LOG = LoggerFactory.getLogger(GatewaySession.class);
@@ -67,7 +68,7 @@ abstract class GatewaySession<Q, R> implements StreamObserver<Q> {
         } catch (LograftException e) {
             end(GrpcErrors.exception(e.failure()));
         } catch (RuntimeException e) {
-            // The embedded client's fault must not end the broker, whose own state it does not touch.
+            // A failure of the embedded client must not stop the broker, whose state it does not affect.
             LOG.error("a {} stream failed", method, e);
             end(GrpcErrors.exception(ErrorCode.INTERNAL, "the stream failed in the broker: " + e));
         }
@@ -84,7 +85,7 @@ abstract class GatewaySession<Q, R> implements StreamObserver<Q> {
         abandon();
     }
 
-    /** Ends the stream well, if it has not ended. */
+    /** Ends the stream successfully, unless it has already ended. */
     final synchronized void complete() {
         if (!isClosed) {
             abandon();

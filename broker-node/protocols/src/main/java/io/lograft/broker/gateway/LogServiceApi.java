@@ -48,9 +48,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Plain records for clients with nothing but generated code: checks a request, has the gateway carry it out on a thread
- * that may wait, and answers. A user may have as many calls of each kind as the limits say; one more is answered
- * BUSY. Safe for use by several threads.
+ * Serves the simple API (the gRPC {@code LogService}), with which clients produce and consume plain records using only
+ * generated stubs.
+ *
+ * <p>It validates each request, and runs it through the gateway on a thread that may block. Each user's concurrent
+ * calls of each kind are limited, and further calls fail with BUSY. Thread-safe.
  */
 public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LogServiceApi.class);
@@ -78,9 +80,9 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     private final Set<PublishSession<?, ?>> publishSessions = ConcurrentHashMap.newKeySet();
 
     /**
-     * Serves by a client that connects to this broker when it is first needed.
+     * Creates the service. Its embedded client connects to this broker on first use.
      *
-     * @param fatal told of a broken invariant
+     * @param fatal notified of a broken invariant
      */
     public LogServiceApi(
             OwnClients clients,
@@ -327,7 +329,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
         run(publishCalls, request, "", response, memory -> queues.settleOne(request, user));
     }
 
-    /** Empty where rights are not enforced. */
+    /** Returns the caller's identity, or empty if ACLs are not enforced. */
     private static Optional<Identity> judgedUser() {
         return Callers.current()
                 .filter(caller -> caller.gatekeeper().isEnforcing())
@@ -368,7 +370,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
                     topic.isEmpty() ? e.failure() : e.failure().withDetail("topic", topic)));
             return;
         } catch (RuntimeException e) {
-            // The embedded client's fault must not end the broker, whose own state it does not touch.
+            // A failure of the embedded client must not stop the broker, whose state it does not affect.
             LOG.error("a call of LogService about topic {} failed", topic, e);
             Responder.refuse(response, ErrorCode.INTERNAL, "the call failed in the broker: " + e);
             return;

@@ -5,10 +5,10 @@ import io.lograft.broker.transport.Callers;
 import java.util.Optional;
 
 /**
- * The client for which a stream joins a group or a queue. The broker joins on its behalf in every security mode, so
- * that descriptions show the client's host, and not the broker's.
+ * The identity and client id with which a simple API stream joins a group or a queue. The broker joins on the caller's
+ * behalf in every security mode, so that descriptions show the client's host and not the broker's.
  *
- * @param user empty where the service stands behind no gate
+ * @param user empty if the service runs without the authentication interceptor
  */
 record MemberClient(Optional<Identity> user, String clientId) {
     private static final String UNNAMED = "simple-api";
@@ -22,7 +22,7 @@ record MemberClient(Optional<Identity> user, String clientId) {
                 clientId.isEmpty() ? UNNAMED : clientId.substring(0, Math.min(clientId.length(), CLIENT_ID_CHARS_MAX));
     }
 
-    /** Call it on the thread that the call's messages come on. */
+    /** Returns the caller of the current gRPC call. Must run on the thread that receives the call's messages. */
     static MemberClient ofThisCall() {
         return Callers.current()
                 .map(caller -> new MemberClient(Optional.of(caller.identity()), caller.clientId()))

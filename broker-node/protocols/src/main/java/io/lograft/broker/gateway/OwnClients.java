@@ -8,14 +8,17 @@ import io.lograft.wire.CallHeaders;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/** Connects the SDK to its own broker, for the simple API and the console. The simple API reads in the broker's rack. */
+/**
+ * Creates SDK clients that run inside the broker and connect to it, for the simple API and the console. The simple API
+ * reads with the broker's rack.
+ */
 public record OwnClients(Supplier<String> address, Credentials ofBroker, String rack) {
-    /** This client has all rights, so the caller must have authorized the request. */
+    /** Connects a client with all permissions. The caller must have authorized the request. */
     public Lograft asBroker(Duration requestTimeout) {
         return connect(requestTimeout, ofBroker);
     }
 
-    /** This client has the user's rights and quotas. */
+    /** Connects a client with the user's permissions and quotas. */
     public Lograft onBehalfOf(Identity user, Duration requestTimeout) {
         // Only the console's calls are listed as a client's, because those of the simple API are charged.
         return connect(
@@ -24,7 +27,7 @@ public record OwnClients(Supplier<String> address, Credentials ofBroker, String 
                         .withHeader(CallHeaders.CALLERS_AGENT.name(), "lograft-console"));
     }
 
-    /** For calls whose bytes the gate has counted already. */
+    /** Returns a factory for calls whose bytes have already been charged to the quota. */
     OwnClients charged() {
         return new OwnClients(address, ofBroker.withHeader(CallHeaders.CHARGED.name(), "true"), rack);
     }

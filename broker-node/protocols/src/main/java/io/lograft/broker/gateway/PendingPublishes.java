@@ -8,12 +8,14 @@ import java.util.List;
 import java.util.SequencedSet;
 
 /**
- * The requests of one publishing stream that are not fully answered, and which response is next. Responses are whole and
- * in order, unless the client takes partial ones. A request is then late from its second tick on: it is answered as far
- * as it can be, and leaves the stream's window to the requests behind it. Pure; guarded by its session.
+ * Tracks the incomplete requests of one Publish stream of the simple API, and decides which response to send next.
+ *
+ * <p>Responses are complete and in order, unless the client accepts partial ones. In that case a request becomes "late"
+ * at its second tick: its results so far are sent, and it no longer counts against the stream's window. Pure; guarded
+ * by its session.
  */
 final class PendingPublishes {
-    /** Late requests may take this many windows besides. */
+    /** The additional windows that late requests may occupy. */
     private static final int LATE_WINDOWS = 4;
 
     private final SequencedSet<PendingRequest> requests = new LinkedHashSet<>();
@@ -69,7 +71,7 @@ final class PendingPublishes {
         return request;
     }
 
-    /** Returns true if that was the request's last result. */
+    /** Records the result of one record, and returns true if it was the request's last. */
     boolean answer(PendingRequest request, PublishResponse.Builder result, int recordBytes) {
         request.unsent.add(result);
         boolean isLast = --request.missingCount == 0;
@@ -146,7 +148,7 @@ final class PendingPublishes {
                 + (timely.records + late.records) * (long) PublishSession.RECORD_OVERHEAD_BYTES;
     }
 
-    /** For a stream that is closed. */
+    /** Drops all requests when the stream is closed. */
     void clear() {
         requests.clear();
         due.clear();

@@ -13,11 +13,11 @@ import io.lograft.record.RecordHeader;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 
-/** The records of the simple API, to and from those of the SDK. Pure. */
+/** Converts between the protobuf records of the simple API and the SDK's records. Pure. */
 final class PlainRecords {
     private PlainRecords() {}
 
-    /** The record to be written; the request has been checked. */
+    /** Converts a validated request to a producer record. */
     static ProducerRecord toSdk(PublishOneRequest request) {
         ProducerRecord record = toSdk(request.getTopic(), request.getRecord());
         return request.hasPartition() ? record.withPartition(request.getPartition()) : record;
@@ -48,7 +48,7 @@ final class PlainRecords {
                 .build();
     }
 
-    /** A record that was read; shares its bytes. */
+    /** Converts a consumed record, without copying its key and value. */
     static LogRecord fromSdk(ConsumerRecord record) {
         LogRecord.Builder plain = LogRecord.newBuilder()
                 .setTopic(record.topic())

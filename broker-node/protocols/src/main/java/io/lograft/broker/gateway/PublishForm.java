@@ -9,7 +9,8 @@ import io.lograft.proto.v1.PublishResponse;
 import java.util.function.Function;
 
 /**
- * The messages of Publish or of PublishBatch. A {@link PublishSession} treats a single record as a batch of one. Pure.
+ * Adapts the messages of the simple API's Publish and PublishBatch streams, so that a {@link PublishSession} can treat
+ * a single record as a batch of one. Pure.
  */
 record PublishForm<Q, R>(Function<Q, PublishBatchRequest> batch, Function<PublishResults, R> response) {
     static final PublishForm<PublishRequest, PublishResponse> SINGLE = new PublishForm<>(

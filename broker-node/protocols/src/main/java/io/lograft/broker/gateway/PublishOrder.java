@@ -6,8 +6,8 @@ import io.lograft.proto.v1.PublishBatchRequest;
 import io.lograft.record.NamedProducerId;
 
 /**
- * Checks the requests of one Publish stream: the name comes first and stays, sequences rise, and no batch is too long.
- * Pure; owned by the thread that reads the stream.
+ * Validates the requests of one Publish stream of the simple API. The producer name is set by the first request and
+ * never changes, sequence numbers increase, and no batch is too long. Pure; owned by the thread that reads the stream.
  */
 final class PublishOrder {
     static final int BATCH_RECORDS_MAX = 1_000;
@@ -21,7 +21,7 @@ final class PublishOrder {
         return producerName;
     }
 
-    /** Records the next request; answers why it must not come here, null if it may. */
+    /** Records the next request, and returns its violation, or null if it is valid. */
     Failure next(PublishBatchRequest request) {
         int count = request.getRecordsCount();
         if (count > BATCH_RECORDS_MAX) {

@@ -19,18 +19,22 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * One Publish or PublishBatch stream. Requests come on a network thread and are queued; a thread of the stream's own, which may wait,
- * hands them to the writer; answers come on any thread and are sent as {@link PendingPublishes} says. No more is read while
- * too many bytes wait to be written or too many records wait for their answer, which includes answers that the client
- * does not read.
+ * Serves one Publish or PublishBatch stream of the simple API.
+ *
+ * <p>Requests arrive on a network thread and are queued. A dedicated thread, which may block, passes them to the
+ * writer. Results arrive on any thread, and {@link PendingPublishes} decides when they are sent. Reading pauses while
+ * too many bytes are unwritten or too many records lack a response, including responses that the client has not read.
  */
 final class PublishSession<Q, R> extends GatewaySession<Q, R> {
-    /** About what the objects of a record and of its result take. A batch of empty records is small only on the wire. */
+    /**
+     * The approximate memory of the objects of a record and its result. A batch of empty records is small only on the
+     * wire.
+     */
     static final int RECORD_OVERHEAD_BYTES = 200;
 
     private static final long TICK_NS = 250_000_000;
 
-    /** How much of a stream may be under way; a request that is read at a bound may pass it. */
+    /** Limits the records and bytes that a stream has in flight. The last request that was read may exceed them. */
     record Limits(int recordsMax, long sizeBytesMax) {}
 
     private record Entry(PublishBatchRequest request, PendingPublishes.PendingRequest pending) {}
@@ -136,7 +140,7 @@ final class PublishSession<Q, R> extends GatewaySession<Q, R> {
         }
     }
 
-    /** A method of its own, so that the thread keeps no request while it waits. */
+    /** Writes the next request. This is a separate method so that the thread retains no request while it waits. */
     private void writeNext() throws InterruptedException {
         Entry entry;
         synchronized (this) {
@@ -163,7 +167,9 @@ final class PublishSession<Q, R> extends GatewaySession<Q, R> {
         return order.producerName();
     }
 
-    /** False once nothing is left to do. It also gives the ticks by which requests become late. */
+    /**
+     * Waits for a request, and returns false once the stream is closed. Also runs the ticks that mark requests as late.
+     */
     private synchronized boolean awaitRequest() throws InterruptedException {
         while (!isClosed) {
             long untilTickNs = tickedNs + TICK_NS - System.nanoTime();
@@ -224,7 +230,7 @@ final class PublishSession<Q, R> extends GatewaySession<Q, R> {
         };
     }
 
-    /** Sends the answers that are next, as far as the client takes them, and reads on if there is room. */
+    /** Sends the ready responses while the client accepts them, and resumes reading if the limits allow. */
     @Override
     synchronized void wake() {
         while (!isClosed && unanswered.hasResponse() && observer.isReady()) {

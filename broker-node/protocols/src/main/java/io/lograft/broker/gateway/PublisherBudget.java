@@ -9,7 +9,9 @@ import io.lograft.client.ProducerRecord;
 import io.lograft.model.Failure;
 import java.util.function.Supplier;
 
-/** Bounds what named publishers keep for each partition of their topics. Safe for use by several threads. */
+/**
+ * Limits, for each tenant, the number of partitions for which the simple API's named producers hold state. Thread-safe.
+ */
 final class PublisherBudget {
     private static final int PARTITIONS_PER_STREAM = 32;
     private static final int PARTITIONS_MIN = 50_000;

@@ -19,14 +19,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * Works on queues by the SDK, with the caller's rights, since only a queue's coordinator knows its topics. All methods
- * block. Safe for use by several threads.
+ * Receives and settles queue records for the simple API, through the SDK. It acts with the caller's permissions,
+ * because only a queue's coordinator knows which topics to authorize. All methods block. Thread-safe.
  */
 record QueueGateway(Function<Optional<Identity>, SharedUserClients.Lease> clients) {
     private static final int WAIT_MS_DEFAULT = 2_000;
     private static final int WAIT_MS_MAX = 30_000;
 
-    /** Without a user, it is the broker's own client. */
+    /** Returns a client that acts for the user, or for the broker if there is no user. */
     SharedUserClients.Lease clientOf(Optional<Identity> user) {
         return clients.apply(user);
     }

@@ -7,7 +7,7 @@ import io.lograft.broker.budget.Pool;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.wire.GrpcErrors;
 
-/** The memory of one call's requests that wait to be carried out. Safe for use by several threads. */
+/** Charges the queued requests of one simple API call to its tenant's memory budget. Thread-safe. */
 final class QueuedBytes implements AutoCloseable {
     static final int STEP_BYTES = 16 << 10;
 
@@ -58,7 +58,7 @@ final class QueuedBytes implements AutoCloseable {
         return !lease.hasRoom(budgets.queuedRequests().shareMax() / 2);
     }
 
-    /** Counts a refusal, and returns the end of its call. */
+    /** Counts a rejection, and returns the BUSY error that ends the call. */
     StatusRuntimeException refusal() {
         return GrpcErrors.exception(budgets.refusals()
                 .refuse(Limit.QUEUED_REQUESTS, "too many requests of " + tenant + " wait at this broker"));

@@ -9,9 +9,7 @@ import io.lograft.model.Failure;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * The memory of all consumers that a broker runs for the simple API and the console. Safe for use by several threads.
- */
+/** Limits the memory of all consumers that a broker runs internally for the simple API and the console. Thread-safe. */
 public final class ReadBudget {
     private static final long LARGEST_BATCH_BYTES = 64 << 20;
 
@@ -22,7 +20,7 @@ public final class ReadBudget {
         this.budgets = budgets;
     }
 
-    /** For one consumer. The caller closes it once the consumer's last records are sent. */
+    /** Opens the memory account of one consumer. The caller closes it once the consumer's last records are sent. */
     public Reading open(Tenant tenant) {
         return new Reading(tenant);
     }
@@ -51,7 +49,7 @@ public final class ReadBudget {
             }
         }
 
-        /** Follows a client that widens its window, but only while half of its user's share is free. */
+        /** Raises the prefetch size to match the client's credit, but only while half of the user's share is free. */
         @Override
         public long prefetchBytes(long configured) {
             long wanted = Math.min(creditBytesMax, prefetchBytesMax());
@@ -90,7 +88,10 @@ public final class ReadBudget {
             return budgets.reading().shareMax();
         }
 
-        /** A long link needs much. Eight such consumers still leave their user room for the largest batch. */
+        /**
+         * Returns the prefetch limit. A high-latency link needs a large one, but eight such consumers still leave their
+         * user room for the largest batch.
+         */
         long prefetchBytesMax() {
             return Math.clamp((bytesMax() - LARGEST_BATCH_BYTES) / 8, 1 << 20, 16 << 20);
         }
@@ -100,19 +101,19 @@ public final class ReadBudget {
             return Optional.ofNullable(refusal);
         }
 
-        /** True if any consumer was refused since this was asked last. */
+        /** Returns whether any consumer has been denied memory since the last call. */
         boolean isWanted() {
             long before = refusalsSeen;
             refusalsSeen = refusalCount.get();
             return refusalsSeen != before;
         }
 
-        /** The consumer will be polled while records of an earlier poll are still needed. */
+        /** Defers releases, because the consumer will be polled while records of an earlier poll are still in use. */
         void keep() {
             isKeeping = true;
         }
 
-        /** Those records are sent or dropped. */
+        /** Releases the memory retained since {@link #keep}, once its records are sent or dropped. */
         void stopKeeping() {
             isKeeping = false;
             lease.release(keptBytes);

@@ -3,13 +3,13 @@ package io.lograft.broker.gateway;
 import io.lograft.proto.v1.NewRecord;
 import io.lograft.proto.v1.PublishOneRequest;
 
-/** Validates a record before it is handed on. Pure. */
+/** Validates a record that a client publishes through the simple API. Pure. */
 final class RecordChecks {
     private static final int HEADERS_MAX = 1_000;
 
     private RecordChecks() {}
 
-    /** The fault of the request, null if it has none. */
+    /** Returns why the request is invalid, or null if it is valid. */
     static String fault(PublishOneRequest request) {
         String place = placeFault(request.getTopic(), request.hasPartition() ? request.getPartition() : 0);
         return place != null ? place : request.hasRecord() ? fault(request.getRecord()) : "record is missing";

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Writes and reads single records wherever their partitions are led. All methods wait for the answer, and throw {@link
- * LograftException} where there is none. Safe for use by several threads.
+ * Produces and consumes records for the simple API, whichever brokers lead their partitions. All methods block, and
+ * throw {@link LograftException} on failure. Thread-safe.
  */
 interface RecordGateway extends AutoCloseable {
 
@@ -47,13 +47,16 @@ interface RecordGateway extends AutoCloseable {
     /** Writes the records and commits the offsets of a checked request, all or nothing. */
     TransactResponse transact(TransactRequest request);
 
-    /** For the records of a stream; of a named producer unless the name is empty. Its sequences are the user's. */
+    /**
+     * Opens a writer for one stream. A non-empty name makes it a named producer, whose sequences are scoped to the
+     * user.
+     */
     RecordWriter writer(String producerName, Optional<Identity> user);
 
     /** The last sequence of a producer name in each partition of a topic, 0 for none. */
     List<Long> lastSequences(String producerName, String topic, Optional<Identity> user);
 
-    /** For the partitions of a stream, whose first message has been checked. */
+    /** Opens a reader for one stream, whose first message has been validated. */
     RecordReader reader(SubscribeRequest.Start start, MemberClient client, ReadBudget.Reading memory);
 
     /** Reads committed records from an offset on. */

@@ -10,14 +10,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads the partitions of one stream. For one thread at a time, but for {@link #wakeUp}. All methods may throw {@link
- * io.lograft.client.LograftException}.
+ * Consumes the partitions of one Subscribe stream of the simple API. Not thread-safe, except for {@link #wakeUp}. All
+ * methods may throw {@link io.lograft.client.LograftException}.
  */
 interface RecordReader extends AutoCloseable {
     /** Stands for a position that is not known yet. */
     long UNKNOWN_OFFSET = -1;
 
-    /** Is told which partitions come and go; called within {@link #begin}, {@link #poll} and {@link #close}. */
+    /** Is notified of assignment changes, from within {@link #begin}, {@link #poll} and {@link #close}. */
     interface Partitions {
         /** These partitions are read from now on, from these offsets, as far as they are known. */
         void assigned(Map<TopicPartition, Long> offsets);
@@ -25,10 +25,10 @@ interface RecordReader extends AutoCloseable {
         /** These partitions go to other members once this returns. */
         void revoked(Set<TopicPartition> partitions);
 
-        /** Others may have these already. */
+        /** Reports lost partitions, which other members may already own. */
         void lost(Set<TopicPartition> partitions);
 
-        /** Some cannot be read, for a reason that may pass. */
+        /** Reports that some partitions cannot be read, possibly only for a while. */
         void stalled(String warning);
     }
 
@@ -38,7 +38,10 @@ interface RecordReader extends AutoCloseable {
     /** The next records; waits for the first one, unless it is woken. */
     List<LogRecord> poll(long waitMs);
 
-    /** For a transactional stream: the membership under which the records of the last poll may be committed. Else empty. */
+    /**
+     * Returns the group membership with which the last poll's records may be committed. Empty unless the stream is
+     * transactional.
+     */
     default String membership() {
         return "";
     }
@@ -46,16 +49,16 @@ interface RecordReader extends AutoCloseable {
     /** Reads nothing more from these partitions until {@link #resume}; records not polled yet come later. */
     void pause(Collection<TopicPartition> partitions);
 
-    /** Goes on with these. */
+    /** Resumes reading these partitions. */
     void resume(Collection<TopicPartition> partitions);
 
     /** Tells the group how much credit the client has left, so that operators see why a member reads nothing. */
     default void reportCredit(long bytes) {}
 
-    /** True if another reader has lacked memory since this was asked last. */
+    /** Returns whether another reader has been denied memory since the last call. */
     boolean isMemoryWanted();
 
-    /** Pauses all partitions and frees their memory. These records were polled but dropped, and come again. */
+    /** Pauses all partitions and frees their memory. The dropped records will be polled again. */
     void takeBack(Collection<LogRecord> dropped);
 
     /** Commits for the group; completes with null, or with why nothing was committed. */

@@ -3,7 +3,10 @@ package io.lograft.broker.gateway;
 import io.lograft.client.ProducerRecord;
 import io.lograft.model.Failure;
 
-/** Takes the records of one stream, with acks=all. Used by one thread; the answers come on any. */
+/**
+ * Produces the records of one Publish stream of the simple API, with acks=all. Used by one thread; results arrive on
+ * any thread.
+ */
 interface RecordWriter extends AutoCloseable {
 
     /** Receives the outcome of a record, once. Must not block. */
@@ -14,14 +17,14 @@ interface RecordWriter extends AutoCloseable {
     }
 
     /**
-     * Takes a record; waits while too much is under way. Records of one partition are written in the order in which
-     * they were given.
+     * Sends a record, and blocks while too much is in flight. The records of a partition are written in the order
+     * given.
      *
-     * @param sequence of a named producer; without a name it says nothing
+     * @param sequence the sequence number of a named producer; ignored otherwise
      */
     void write(ProducerRecord record, long sequence, Answer answer) throws InterruptedException;
 
-    /** For how many partitions this writer keeps state of its own. */
+    /** Returns the number of partitions for which this writer holds state. */
     default int partitionCount() {
         return 0;
     }

@@ -30,8 +30,9 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * The gateway by the Java SDK, with this broker as its bootstrap: it finds leaders as any client does. Connects when it
- * is first used. One producer serves all writes, so that they share batches; each read has a consumer of its own.
+ * Implements the simple API's reads and writes with the Java SDK, which bootstraps from this broker and finds leaders
+ * like any client. Connects on first use. Unnamed writes share producers, and therefore batches. Each read has its own
+ * consumer.
  */
 final class SdkGateway implements RecordGateway {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
@@ -47,7 +48,10 @@ final class SdkGateway implements RecordGateway {
     private static final int STREAM_BYTES_MAX = 48 << 20;
     private static final ProducerOptions OPTIONS = options().build();
 
-    /** A name sends long runs of records to one partition, and five batches of them have to fill a long link. */
+    /**
+     * A named producer sends long runs of records to one partition, and five of its batches must fill a high-latency
+     * link.
+     */
     private static final ProducerOptions NAMED_OPTIONS =
             options().batchBytes(512 << 10).build();
 
@@ -105,7 +109,10 @@ final class SdkGateway implements RecordGateway {
         }
     }
 
-    /** Leaders keep the sequences of named producers by user, so they must know whose a batch is. */
+    /**
+     * Returns a client that acts for the user, if any. Leaders need the user, because they track named producers'
+     * sequences by user.
+     */
     SharedUserClients.Lease clientOf(Optional<Identity> user) {
         checkOpen();
         return user.map(userClients::lease)
@@ -127,7 +134,8 @@ final class SdkGateway implements RecordGateway {
     @Override
     public RecordReader reader(SubscribeRequest.Start start, MemberClient client, ReadBudget.Reading memory) {
         checkOpen();
-        // The gate cannot know which topics a group will assign, so a member reads with its client's rights.
+        // The interceptor cannot know which topics a group will assign, so a member reads with its client's
+        // permissions.
         SharedUserClients.Lease theirs = clientOf(start.getGroup().isEmpty() ? Optional.empty() : client.user());
         try {
             return new SdkReader(theirs, start, SdkReader.options(start, rack, client.clientId(), memory), memory);

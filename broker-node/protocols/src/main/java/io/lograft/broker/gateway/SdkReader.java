@@ -32,7 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads for one Subscribe stream by the SDK's consumer. For one thread at a time. */
+/** Reads the records of one Subscribe stream of the simple API with an SDK consumer. Not thread-safe. */
 final class SdkReader implements RecordReader {
     private static final Logger LOG = LoggerFactory.getLogger(SdkReader.class);
     private static final long PREFETCH_BYTES_MIN = 64 << 10;
@@ -52,7 +52,7 @@ final class SdkReader implements RecordReader {
 
     private String membership = "";
 
-    /** Takes part in nothing yet; the start message has been checked. */
+    /** Creates the consumer from a validated start message, without subscribing yet. */
     SdkReader(
             SharedUserClients.Lease client,
             SubscribeRequest.Start start,
@@ -102,7 +102,7 @@ final class SdkReader implements RecordReader {
         }
     }
 
-    /** The client's own choice of partitions: all of the topics, and those with a position. */
+    /** Assigns partitions manually: all partitions of the listed topics, and those with an explicit position. */
     private Map<TopicPartition, Long> assign() {
         Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
         for (String topic : start.getTopicsList()) {
@@ -128,7 +128,7 @@ final class SdkReader implements RecordReader {
                 offsets.replaceAll(
                         (partition, offset) -> offset == UNKNOWN_OFFSET ? consumer.position(partition) : offset);
             } catch (LograftException e) {
-                // The partitions are read all the same, so the client has to hear of them.
+                // The partitions are read anyway, so the client must be notified of them.
                 LOG.debug("the start positions of {} are not all known: {}", offsets.keySet(), e.getMessage());
             }
         }
@@ -172,7 +172,7 @@ final class SdkReader implements RecordReader {
         try {
             consumer.committed(partitions).forEach((partition, point) -> offsets.put(partition, point.offset()));
         } catch (LograftException e) {
-            // They are read all the same, from where the consumer itself knows: the client has to hear of them.
+            // The consumer still reads them from its known positions, so the client must be notified of them.
             LOG.debug("the start positions of {} are not reported: {}", partitions, e.getMessage());
         }
         return offsets;
@@ -190,7 +190,10 @@ final class SdkReader implements RecordReader {
         return records.isEmpty() || !start.getTransactional() || learnMembership(records) ? records : List.of();
     }
 
-    /** False if the member is out of its group, or cannot commit yet. The records then come again, or go to another one. */
+    /**
+     * Updates the membership. Returns false if the member has left its group or cannot commit yet. The records are then
+     * polled again, or go to another member.
+     */
     private boolean learnMembership(List<LogRecord> records) {
         Map<TopicPartition, Long> firsts = firstOffsets(records);
         try {
@@ -215,7 +218,7 @@ final class SdkReader implements RecordReader {
         return offsets;
     }
 
-    /** The topics of the client may have got partitions, which the consumer reads, too. */
+    /** Notifies the client of partitions that were added to its topics, which the consumer reads too. */
     private void announceAddedPartitions() {
         Map<TopicPartition, Long> added = new TreeMap<>();
         for (TopicPartition partition : consumer.assignment()) {

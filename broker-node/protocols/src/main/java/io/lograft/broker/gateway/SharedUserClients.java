@@ -8,8 +8,9 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Clients for the calls that leaders must see as a user's, from a host. A fleet has thousands of hosts, so those of one
- * user share a few threads and connections. Each of these is closed with its last lease. Safe for use by several threads.
+ * Pools the SDK clients with which the simple API calls leaders on behalf of a user and host. A user may have thousands
+ * of hosts, so they share a few clients with their threads and connections. A client is closed with its last lease.
+ * Thread-safe.
  */
 final class SharedUserClients {
     private static final int OF_USER_MAX = Math.min(8, Runtime.getRuntime().availableProcessors());
@@ -29,7 +30,7 @@ final class SharedUserClients {
 
     private record Shared(Lograft cluster, int leases) {}
 
-    /** {@code connector} signs in as the broker. */
+    /** Creates a pool whose {@code connector} authenticates as the broker. */
     SharedUserClients(Supplier<Lograft> connector) {
         this.connector = connector;
     }

@@ -4,7 +4,7 @@ import io.lograft.client.ProducerRecord;
 import io.lograft.record.RecordHeader;
 import java.util.concurrent.Semaphore;
 
-/** The memory that the records of one producer's streams may take while they are written. For all threads that may wait. */
+/** Limits the in-flight bytes of the simple API's Publish streams that share one producer. Blocking and thread-safe. */
 final class StreamBytes {
     private static final int OVERHEAD_BYTES = 100;
 
@@ -16,7 +16,10 @@ final class StreamBytes {
         this.free = new Semaphore(totalBytes, true);
     }
 
-    /** Takes the record's bytes, all of them for one that is larger; waits until they are free. Answers how many. */
+    /**
+     * Blocks until the record's bytes are free, and returns the number reserved. An oversized record reserves the whole
+     * limit.
+     */
     int take(ProducerRecord record) throws InterruptedException {
         int size = (int) Math.min(totalBytes, sizeBytes(record));
         free.acquire(size);

@@ -13,9 +13,11 @@ import java.time.Duration;
 import java.util.function.IntSupplier;
 
 /**
- * Writes the records of one stream by the SDK. Each producer has a limit on bytes in flight; further records wait. A
- * topic that was not found is not looked for again for a second, so that a stream of records for it does not wait for
- * each; a producer with a name writes nothing more to such a topic, and says so by itself.
+ * Writes the records of one Publish stream of the simple API with an SDK producer, and blocks at that producer's limit
+ * of in-flight bytes.
+ *
+ * <p>A missing topic is cached for a second, so that its records do not each wait for a lookup. A named producer needs
+ * no such cache, because it fails all further records for that topic itself.
  */
 final class StreamWriter implements RecordWriter {
     private static final long MISSING_NS = 1_000_000_000;
@@ -52,7 +54,7 @@ final class StreamWriter implements RecordWriter {
         this.closer = closer;
     }
 
-    /** By a producer that all such streams share. */
+    /** Creates a writer on the producer that all unnamed streams share. */
     static StreamWriter plain(StreamBytes bytes, Lograft cluster, Producer shared) {
         return new StreamWriter(
                 bytes,
@@ -63,7 +65,7 @@ final class StreamWriter implements RecordWriter {
                 () -> 0);
     }
 
-    /** By a producer of the stream's own, which ends with it. */
+    /** Creates a writer on a dedicated named producer, which is closed with the writer. */
     static StreamWriter named(StreamBytes bytes, Lograft cluster, NamedProducer own, Runnable afterClosing) {
         Runnable closer = () -> {
             try {

@@ -3,7 +3,7 @@ package io.lograft.broker.gateway;
 import io.lograft.proto.v1.SubscribeRequest;
 import io.lograft.proto.v1.TopicPartition;
 
-/** Validates the messages of a Subscribe stream. Pure. */
+/** Validates the requests of a Subscribe stream of the simple API. Pure. */
 final class SubscribeChecks {
     static final int RELEASE_TIMEOUT_MS_DEFAULT = 5_000;
     private static final int RELEASE_TIMEOUT_MS_MAX = 60_000;
@@ -14,7 +14,7 @@ final class SubscribeChecks {
 
     private SubscribeChecks() {}
 
-    /** The fault of the first message, null if it has none. */
+    /** Returns why the first message is invalid, or null if it is valid. */
     static String faultOfFirst(SubscribeRequest first) {
         if (!first.hasStart()) {
             return "the first message has to be start, not " + nameOf(first);
@@ -69,7 +69,7 @@ final class SubscribeChecks {
                 : null;
     }
 
-    /** The fault of a later message, null if it has none. */
+    /** Returns why a later message is invalid, or null if it is valid. */
     static String faultOfNext(SubscribeRequest request, boolean hasGroup) {
         return switch (request.getMessageCase()) {
             case CREDIT_BYTES ->
@@ -90,7 +90,7 @@ final class SubscribeChecks {
         return null;
     }
 
-    /** The fault of a position, null if it has none. */
+    /** Returns why a position is invalid, or null if it is valid. */
     static String fault(SubscribeRequest.Position position) {
         if (position.getTopic().isEmpty()) {
             return "the topic of a position is missing";

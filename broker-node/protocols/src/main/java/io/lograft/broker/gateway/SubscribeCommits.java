@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * The commits of one Subscribe stream that are under way, answered in their order. At the limit a new commit waits for
- * the oldest. Owned by: the stream's thread.
+ * Commits the offsets of one Subscribe stream of the simple API, and sends the results in order. If too many commits
+ * are in flight, a new one waits for the oldest. Owned by: the stream's thread.
  */
 final class SubscribeCommits {
     private static final int UNDER_WAY_MAX = 64;
@@ -40,7 +40,7 @@ final class SubscribeCommits {
         this.reader = reader;
     }
 
-    /** Sends a commit to the group, but for positions that are bad or of partitions that are not the client's. */
+    /** Commits the positions to the group, except those that are invalid or not assigned to this client. */
     void commit(SubscribeRequest.Commit asked, Predicate<TopicPartition> isOurs) {
         if (underWay.size() >= UNDER_WAY_MAX) {
             await(underWay.peek());
@@ -71,7 +71,7 @@ final class SubscribeCommits {
         underWay.add(new Commit(asked.getPositionsList(), refused, outcome));
     }
 
-    /** Answers those that are done. */
+    /** Sends the results of completed commits, in order. */
     void sendDone() {
         while (!underWay.isEmpty() && underWay.peek().outcome().isDone()) {
             Commit done = underWay.poll();
@@ -92,7 +92,7 @@ final class SubscribeCommits {
         }
     }
 
-    /** Waits for all that is under way, and answers it. */
+    /** Waits for all commits in flight, and sends their results. */
     void awaitAll() {
         new ArrayList<>(underWay).forEach(SubscribeCommits::await);
         sendDone();

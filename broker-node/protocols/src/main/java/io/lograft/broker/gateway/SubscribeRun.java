@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * The life of one Subscribe stream: polls its reader, sends records as far as the client's credit goes, and carries the
- * group's changes down and the client's commits and releases up. Holds at most the records of one poll, besides the
- * reader's prefetch. Owned by: the stream's thread.
+ * The poll loop of one Subscribe stream of the simple API. Sends records within the client's credit, notifies the
+ * client of rebalances, and applies its commits and releases. Holds at most the records of one poll, plus the reader's
+ * prefetch. Owned by: the stream's thread.
  */
 final class SubscribeRun implements RecordReader.Partitions {
     // Below the 4 MiB that gRPC clients take in one message unless told otherwise.
@@ -132,7 +132,7 @@ final class SubscribeRun implements RecordReader.Partitions {
         try {
             pending.addAll(reader.poll(waitMs));
         } catch (LograftException e) {
-            // The reader retries passing failures; but without a group a deleted topic would stay assigned for ever.
+            // The reader retries transient failures, but without a group a deleted topic would stay assigned forever.
             boolean isGone = e.code() == ErrorCode.UNKNOWN_TOPIC || e.code() == ErrorCode.UNKNOWN_PARTITION;
             // A damaged batch stays where it is until the client skips it.
             boolean isStuck = e.code() == ErrorCode.CORRUPT_BATCH;
@@ -175,14 +175,14 @@ final class SubscribeRun implements RecordReader.Partitions {
         session.send(response.build());
     }
 
-    /** Tells the client, and waits until it has released them, or has had time enough. */
+    /** Notifies the client, and waits until it has released the partitions or the release timeout has passed. */
     @Override
     public void revoked(Set<TopicPartition> partitions) {
         drop(partitions);
         if (isLeaving || session.isClosed()) {
             return;
         }
-        // One that ended its stream releases nothing any more, but may have sent commits before.
+        // A client that has ended its stream releases nothing, but may have sent commits before.
         releasing.addAll(partitions);
         SubscribeResponse.Builder told = SubscribeResponse.newBuilder();
         partitions.forEach(partition -> told.addRevoked(PlainRecords.partition(partition)));

@@ -10,8 +10,8 @@ import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
 /**
- * The gRPC end of one Subscribe stream: validates requests, queues them for the stream's thread, and sends that
- * thread's responses. While the queue is full the stream is not read. For all threads.
+ * The gRPC side of one Subscribe stream of the simple API. Validates requests, queues them for the stream's thread, and
+ * sends that thread's responses. Reading pauses while the queue is full. Thread-safe.
  */
 final class SubscribeSession extends GatewaySession<SubscribeRequest, SubscribeResponse> {
     private static final int INBOX_MAX = 64;
@@ -106,7 +106,7 @@ final class SubscribeSession extends GatewaySession<SubscribeRequest, SubscribeR
         return request;
     }
 
-    /** Waits until something comes, or the client takes more, or the stream ends, or the time is over. */
+    /** Waits until a request arrives, the stream is woken or ends, or the timeout passes. */
     synchronized void await(long waitMs) throws InterruptedException {
         long deadlineNs = System.nanoTime() + waitMs * NANOS_PER_MS;
         long leftMs = waitMs;

@@ -11,14 +11,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Reads and validates a Transact request. Pure. */
+/**
+ * Validates and parses a Transact request of the simple API, which writes records and commits offsets atomically. Pure.
+ */
 final class TransactChecks {
     private static final int ITEMS_MAX = 10_000;
     private static final Pattern MEMBERSHIP = Pattern.compile("([0-9]{1,9}):(.+)");
 
     private TransactChecks() {}
 
-    /** The fault of the request, null if it has none. */
+    /** Returns why the request is invalid, or null if it is valid. */
     static String fault(TransactRequest request) {
         if (request.getTransactionalId().isEmpty()) {
             return "transactional_id is missing";
@@ -45,7 +47,7 @@ final class TransactChecks {
                 .orElse(null);
     }
 
-    /** What a stream tells its client. */
+    /** Encodes a generation and member id as the membership token that a stream sends to its client. */
     static String membership(GroupGeneration member) {
         return member.generation() + ":" + member.memberId();
     }
@@ -57,7 +59,7 @@ final class TransactChecks {
                 : GroupGeneration.outside(request.getGroup());
     }
 
-    /** Of several commits of one partition the highest counts. */
+    /** Returns the offsets to commit. If a partition occurs several times, the highest offset wins. */
     static Map<TopicPartition, OffsetAndMetadata> commits(TransactRequest request) {
         Map<TopicPartition, OffsetAndMetadata> commits = new HashMap<>();
         request.getCommitsList()

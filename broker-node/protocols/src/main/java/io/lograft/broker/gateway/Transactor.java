@@ -17,13 +17,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Carries out the Transact calls of one transactional id with the SDK's producer.
+ * Runs the simple API's Transact calls for one transactional id, with the SDK's transactional producer.
  *
- * <p>A repeated call is recognized by its commits, which the group has reached if the first copy took effect. The group
- * is asked after this producer has fenced all others of the id. So an earlier copy has either ended by then, or can no
- * longer commit.
+ * <p>A retried call is a duplicate if the group has already committed its offsets. They are fetched after this producer
+ * has fenced all others with the same id. So an earlier attempt has either ended by then, or can no longer commit.
  *
- * <p>For one thread at a time.
+ * <p>Not thread-safe.
  */
 final class Transactor implements AutoCloseable {
     private static final Duration TRANSACTION_TIMEOUT = Duration.ofSeconds(30);
@@ -33,7 +32,7 @@ final class Transactor implements AutoCloseable {
 
     private final Lograft cluster;
     private final TransactionalProducer producer;
-    /** How far the id can have brought the group. A commit beyond that is new, and saves asking the group. */
+    /** The highest offsets that this id can have committed. A commit beyond them is new, and needs no offset fetch. */
     private final Map<TopicPartition, Long> reached = new HashMap<>();
 
     private String group = "";
@@ -43,7 +42,7 @@ final class Transactor implements AutoCloseable {
         this.producer = cluster.transactionalProducer(transactionalId, TRANSACTION_TIMEOUT, options);
     }
 
-    /** After an exception the transactor must be closed, which aborts the transaction. */
+    /** Runs one transaction. After an exception this object must be closed, which aborts the transaction. */
     TransactResponse transact(TransactRequest request) {
         Map<TopicPartition, OffsetAndMetadata> commits = TransactChecks.commits(request);
         if (!commits.isEmpty() && isDuplicate(request.getGroup(), commits)) {
@@ -53,7 +52,7 @@ final class Transactor implements AutoCloseable {
         List<CompletableFuture<RecordMetadata>> sent = request.getRecordsList().stream()
                 .map(record -> producer.send(PlainRecords.toSdk(record)))
                 .toList();
-        // The offsets are written while the records are on their way.
+        // The offsets are written while the records are in flight.
         producer.sendOffsets(TransactChecks.member(request), commits);
         producer.commit();
         commits.forEach((partition, commit) -> reached.put(partition, commit.offset()));

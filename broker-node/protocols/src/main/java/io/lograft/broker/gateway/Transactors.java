@@ -11,14 +11,14 @@ import java.util.SequencedMap;
 import java.util.function.Function;
 
 /**
- * Keeps the producers of the transactional ids that were used last, so that a further call need not initialize its id
- * again. Safe for use by several threads.
+ * Caches the simple API's transactional producers for the most recently used ids, so that the next call need not
+ * initialize its id again. Thread-safe.
  */
 final class Transactors {
     private static final int IDLE_MAX = 64;
 
     private final Function<String, Transactor> starter;
-    /** The least recently used first. A transactor that serves a call is not here. */
+    /** The idle runners, least recently used first. */
     private final SequencedMap<String, Transactor> idle = new LinkedHashMap<>();
 
     Transactors(Function<String, Transactor> starter) {
@@ -59,7 +59,7 @@ final class Transactors {
         return idle.remove(transactionalId);
     }
 
-    /** Returns the one that has to make room. */
+    /** Puts a runner in the cache, and returns the one that was evicted, if any. */
     private synchronized Optional<Transactor> keep(String transactionalId, Transactor transactor) {
         Transactor replaced = idle.put(transactionalId, transactor);
         return Optional.ofNullable(

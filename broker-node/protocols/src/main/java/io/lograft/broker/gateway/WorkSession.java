@@ -21,8 +21,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One Work stream. Its thread receives records within the client's credit, and sends them with the results. Settlements are
- * passed on by the thread that brings them, since that does not block. For all threads.
+ * Serves one Work stream of the simple API, on which a client consumes a queue. The stream's thread receives records
+ * within the client's credit, and sends them and the settlement results. Settlements are forwarded on the thread that
+ * receives them, because that does not block. Thread-safe.
  */
 final class WorkSession extends GatewaySession<WorkRequest, WorkResponse> {
     private static final int UNSETTLED_MAX = 10_000;
@@ -35,7 +36,7 @@ final class WorkSession extends GatewaySession<WorkRequest, WorkResponse> {
     @GuardedBy("this")
     private final Map<Long, Delivery> unsettled = new HashMap<>();
 
-    /** The results and losses that the client has not been told. */
+    /** The settlement results and lost leases that have not been sent yet. */
     @GuardedBy("this")
     private WorkResponse.Builder news = WorkResponse.newBuilder();
 
@@ -52,7 +53,7 @@ final class WorkSession extends GatewaySession<WorkRequest, WorkResponse> {
     @GuardedBy("this")
     private int unansweredCount;
 
-    /** Those of them whose results were sent since the stream was last seen ready. */
+    /** The settlements whose results were sent since the stream was last seen ready. */
     @GuardedBy("this")
     private int unreadCount;
 

@@ -1,8 +1,9 @@
 /**
- * The simple API: plain records for clients with nothing but generated code, at any broker.
+ * The simple API, with which a client that has only generated gRPC stubs can produce and consume plain records at any
+ * broker.
  *
- * <p>{@link io.lograft.broker.gateway.LogServiceApi} is the gRPC service; it reaches leaders by the Java SDK, as a
- * client of its own broker. gRPC callbacks check and hand over; blocking work runs on virtual threads, a bounded number
- * of them. May use the SDK, the wire mapping and {@code concurrent}, and nothing else of the broker.
+ * <p>{@link io.lograft.broker.gateway.LogServiceApi} is the gRPC service. It reaches the leaders through the Java SDK,
+ * as a client of the local broker. The gRPC callbacks validate and delegate. Blocking work runs on a bounded number of
+ * virtual threads. May use the SDK, the wire mapping and {@code concurrent}, and nothing else of the broker.
  */
 package io.lograft.broker.gateway;

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** A port for clients that speak Kafka's protocol. Made, and closed, once. */
+/** Listens on one TCP port for clients of the Kafka protocol. It is opened once and closed once. */
 public final class KafkaListener implements AutoCloseable {
     private static final WriteBufferWaterMark UNSENT_BYTES = new WriteBufferWaterMark(256 << 10, 1 << 20);
 
@@ -23,9 +23,9 @@ public final class KafkaListener implements AutoCloseable {
     /**
      * Opens the port.
      *
-     * @param transport with the threads that serve, and the limits on connections
-     * @param number of the listener, from 0
-     * @param detours makes what takes clients of another protocol elsewhere, for each connection
+     * @param transport provides the network threads and the connection limits
+     * @param number the index of the listener, from 0
+     * @param detours creates, for each connection, the handler that redirects clients of another protocol
      */
     public KafkaListener(
             GrpcTransport transport,
@@ -46,7 +46,7 @@ public final class KafkaListener implements AutoCloseable {
         });
     }
 
-    /** Tells the connection's handlers when it has had no traffic for so long; never for zero or less. */
+    /** Returns a handler that signals when a connection has been idle for this long. Zero or less disables it. */
     static ChannelHandler idleWatch(Duration idleMax) {
         return new IdleStateHandler(0, 0, idleMax.toMillis(), TimeUnit.MILLISECONDS);
     }

@@ -22,7 +22,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Serves all requests that are known, for all listeners of a broker. Safe for use by several threads. */
+/**
+ * Authorizes each Kafka protocol request and dispatches it to its handler, for all listeners of a broker. The
+ * counterpart of Kafka's KafkaApis. Thread-safe.
+ */
 public final class KafkaService {
 
     private final Map<ApiKeys, RequestHandler> handlers;
@@ -42,7 +45,7 @@ public final class KafkaService {
         return EnumSet.copyOf(handlers.keySet());
     }
 
-    /** Has this service answer what comes over a new connection to one of the listeners, which are numbered from 0. */
+    /** Starts serving the requests of a new connection. Listeners are numbered from 0. */
     void serve(Channel connection, int listener) {
         connections.serve(connection, listener, new RequestHandler() {
             @Override

@@ -1,9 +1,10 @@
 /**
- * Kafka's protocol: requests come in at {@link io.lograft.broker.kafka.KafkaListener}, and {@link
- * io.lograft.broker.kafka.KafkaService} passes each to its handler. The handlers are in the packages below, by subject.
- * They turn a request into what {@code service} knows, and the outcome into an answer. Nothing is decided here.
+ * The Kafka wire protocol. Requests arrive at {@link io.lograft.broker.kafka.KafkaListener}, and
+ * {@link io.lograft.broker.kafka.KafkaService} dispatches each to its handler. The handlers are in the subpackages, by
+ * subject. They translate a request for the package {@code service}, and its result into a response. They make no
+ * decisions.
  *
- * <p>Only these packages use Kafka's classes, mostly the generated messages. Everything runs on network threads unless
- * it says otherwise, and never blocks.
+ * <p>Only these packages use Kafka's classes, mostly the generated messages. Unless stated otherwise, everything runs
+ * on network threads and never blocks.
  */
 package io.lograft.broker.kafka;

@@ -15,18 +15,18 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** How far groups are behind in each topic, as metrics. Groups that stand at the same offset cost one question. */
+/** Computes the lag of consumer groups in each topic, for metrics. Groups at the same offset share one query. */
 public final class GroupLags {
     /** An offset in a partition. */
     public record Spot(PartitionId partition, long offset) {}
 
-    /** The next record to read, which is behind the committed offset where records were deleted. */
+    /** The next record to read. It lies after the committed offset if records were deleted. */
     public record Unread(long offset, long ageMs) {}
 
-    /** The two ends of a partition, which differ while a transaction is open. */
+    /** The last stable offset and the high watermark of a partition, which differ while a transaction is open. */
     public record Ends(long stable, long highWatermark) {}
 
-    /** Asks the leaders of partitions. May block; late answers are left out. */
+    /** Queries partition leaders. May block, and omits late responses. */
     public interface Leaders {
         Map<PartitionId, Ends> ends(Set<PartitionId> partitions);
 
@@ -44,7 +44,7 @@ public final class GroupLags {
 
     private GroupLags() {}
 
-    /** In the text format of Prometheus. */
+    /** Returns the lag metrics in the Prometheus text format. */
     public static String metrics(List<GroupStanding> groups, ClusterImage image, Leaders leaders) {
         MetricFamily members = new MetricFamily(Metric.GROUP_MEMBERS);
         MetricFamily records = new MetricFamily(Metric.GROUP_LAG_RECORDS);
@@ -59,7 +59,7 @@ public final class GroupLags {
         return members.text() + records.text() + total.text() + time.text();
     }
 
-    /** A partition whose leader does not answer adds nothing. */
+    /** Computes the lag of each group in each topic, omitting partitions whose leader does not respond. */
     public static List<InTopic> of(List<GroupStanding> groups, ClusterImage image, Leaders leaders) {
         Set<Spot> spots = groups.stream().flatMap(GroupLags::spots).collect(Collectors.toCollection(HashSet::new));
         Map<PartitionId, Ends> ends =

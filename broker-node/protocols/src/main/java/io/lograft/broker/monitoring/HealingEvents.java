@@ -6,7 +6,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Says in sentences how a broker's part in healing has changed. Pure. */
+/**
+ * Describes changes of a broker's healing state, such as maintenance or retirement, as text for the cluster's event
+ * log. Pure.
+ */
 final class HealingEvents {
     private HealingEvents() {}
 

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Turns this broker's samples into the series of its {@link Timeline}. Written by one thread, read by any. */
+/**
+ * Records this broker's samples of traffic, latency, lag and process usage in its {@link Timeline}. Written by one
+ * thread, and read by any.
+ */
 public final class HistoryRecorder {
     /** About 5 MB if all are in use. An active topic takes three, and a group two for each topic. */
     private static final int SERIES_MAX = 3_000;
@@ -57,7 +60,7 @@ public final class HistoryRecorder {
         return now < before ? now : now - before;
     }
 
-    /** The times are NaN if no batch was committed of late. */
+    /** Records the commit latency. The values are NaN if no batch was committed recently. */
     public void recordLatency(long wallMs, double medianMs, double p99Ms) {
         timeline.put(
                 wallMs,

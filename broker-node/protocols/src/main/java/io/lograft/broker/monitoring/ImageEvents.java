@@ -27,7 +27,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Says in sentences what changed between two images; one sentence for all partitions that had the same change. Pure.
+ * Describes the differences between two metadata images as text for the cluster's event log. Partitions with the same
+ * change share one event. Pure.
  */
 final class ImageEvents {
     /** The text of an event, its kind, and the resource whose settings or quotas the text shows. */
@@ -43,7 +44,7 @@ final class ImageEvents {
         this.now = now;
     }
 
-    /** {@code records} lead from one to the other; without them all is compared. */
+    /** Describes the changes that {@code records} made. Without them, compares the two images completely. */
     static List<Sentence> between(ClusterImage before, ClusterImage now, Optional<List<MetadataRecord>> records) {
         ImageEvents events = new ImageEvents(before, now);
         records.orElseGet(events::allEntities).forEach(events::compare);

@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** The cluster events that this broker has seen since its start. Safe for use by several threads. */
+/**
+ * Holds the recent cluster events that this broker has seen since its start, and the time at which each current problem
+ * began. In memory and thread-safe.
+ */
 public final class Journal {
     static final int EVENTS_MAX = 2_000;
 
@@ -31,7 +34,7 @@ public final class Journal {
     private Optional<BrokerId> controller = Optional.empty();
     private long judgedIndex;
 
-    /** The metadata changed. The first image tells a state, and no event. */
+    /** Records the events of a metadata change. The first image produces none. */
     public synchronized void changed(
             ClusterImage before, ClusterImage now, Optional<List<MetadataRecord>> records, long wallMs) {
         if (before.index() > 0) {
@@ -41,7 +44,10 @@ public final class Journal {
         }
     }
 
-    /** To be called about once a second, and not for each change: it walks over all partitions. */
+    /**
+     * Updates the controller and the current problems. Call about once a second and not for each change, because it
+     * iterates over all partitions.
+     */
     public synchronized void look(ClusterImage image, Optional<BrokerId> presentController, long wallMs) {
         if (!presentController.equals(controller)) {
             controller = presentController;
@@ -94,24 +100,26 @@ public final class Journal {
         entries.addLast(entry);
     }
 
-    /** The oldest first. */
+    /** Returns the events from this metadata index on, oldest first. */
     public synchronized List<Entry> from(long index) {
         return entries.stream().filter(entry -> entry.index() >= index).toList();
     }
 
-    /** The same without the settings and quotas that the reader may not see. */
+    /**
+     * Returns the events from this metadata index on, except those with settings or quotas that the reader may not see.
+     */
     public List<Entry> from(long index, Predicate<Resource> maySeeSettings) {
         return from(index).stream()
                 .filter(entry -> entry.settingsOf().stream().allMatch(maySeeSettings))
                 .toList();
     }
 
-    /** When each kind of trouble that there is now began. */
+    /** Returns the time at which each current problem began. */
     public synchronized Map<Problem, Long> sinceMs() {
         return Map.copyOf(sinceMs);
     }
 
-    /** 0 where there is no trouble. */
+    /** Returns the age of the oldest current problem, or 0 if there is none. */
     public synchronized long oldestProblemMs(long wallMs) {
         return wallMs - sinceMs.values().stream().reduce(wallMs, Math::min);
     }

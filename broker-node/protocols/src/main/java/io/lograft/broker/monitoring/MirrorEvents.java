@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Says in sentences how a mirror, or the link of a topic, differs between two images. Pure. */
+/**
+ * Describes how a mirror or a mirrored topic differs between two metadata images, as text for the cluster's event log.
+ * Pure.
+ */
 record MirrorEvents(ClusterImage before, ClusterImage now) {
 
     List<String> of(MetadataRecord.MirroringRecord record) {

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 
-/** What this broker's process is, and what it uses. */
+/** Reports the version, CPU time and heap usage of this broker's process. */
 public final class OwnProcess {
     private OwnProcess() {}
 
@@ -12,7 +12,7 @@ public final class OwnProcess {
         return Objects.requireNonNullElse(OwnProcess.class.getPackage().getImplementationVersion(), "development");
     }
 
-    /** Empty if the operating system does not tell. */
+    /** Returns the total CPU time, or empty if the operating system does not report it. */
     public static Optional<Duration> cpuTime() {
         return ProcessHandle.current().info().totalCpuDuration();
     }

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * The last hour of a bounded number of series, with one value for each step of ten seconds. Steps are counted from 1970,
- * so those of all brokers line up. Safe for use by several threads.
+ * Holds the last hour of a broker's metrics in memory, as a bounded number of time series with one value per ten
+ * seconds. The steps are aligned to the Unix epoch, so those of all brokers match. Thread-safe.
  */
 public final class Timeline {
     public static final int STEP_MS = 10_000;
@@ -114,7 +114,7 @@ public final class Timeline {
         return found;
     }
 
-    /** True if a series found no room in the last hour. */
+    /** Returns whether the series limit has caused a series to be dropped in the last hour. */
     public synchronized boolean isIncomplete() {
         return lastOverflowStep > lastStep - STEPS;
     }

@@ -26,7 +26,7 @@ public final class TopicTraffic {
         this.sampledMs = nowMs;
     }
 
-    /** To be called about once a second. */
+    /** Adds each replica's traffic since the last call. Call about once a second. */
     public synchronized void sample(ClusterImage image, long nowMs) {
         for (PartitionRuntime partition : partitions.all()) {
             Traffic.Flow counted = partition.traffic().sample(nowMs - sampledMs);

@@ -12,7 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What open transactions hold back in the partitions that this broker leads, as metrics.
+ * Metrics about the open transactions in the partitions that this broker leads: their count, their age, and the records
+ * that they hold back.
  *
  * @param open an entry for each partition of each open transaction
  */
@@ -41,7 +42,7 @@ public record TransactionBacklog(long heldBackRecords, List<ProducerStatus> open
                                 .toList()));
     }
 
-    /** In the text format of Prometheus. */
+    /** Returns the metrics in the Prometheus text format. */
     public String metrics(long wallMs) {
         long oldestMs = open.stream().mapToLong(ProducerStatus::openedMs).reduce(wallMs, Math::min);
         long count = open.stream().map(ProducerStatus::producerId).distinct().count();

@@ -5,11 +5,11 @@ import io.lograft.model.BrokerId;
 import java.util.List;
 
 /**
- * Compares the voters of the metadata quorum with {@code metadata.voters}. Pure.
+ * Reports the voters that the metadata quorum lacks, compared with {@code metadata.voters}. Pure.
  *
- * <p>Brokers read that setting only at their start, so it may name voters that an operator has removed on purpose. Such
- * a broker is not missed if another one votes in its place, or if the cluster has forgotten it. Two voters are too few
- * unless the setting asks for two, because they survive no failure.
+ * <p>Brokers read that setting only at startup, so it may name voters that an operator has removed on purpose. Such a
+ * broker does not count as missing if another one votes in its place, or if the cluster has forgotten it. Two voters
+ * are too few unless the setting lists two, because they tolerate no failure.
  *
  * @param wantedCount how many voters the quorum should have
  * @param missingCount how many of them it lacks

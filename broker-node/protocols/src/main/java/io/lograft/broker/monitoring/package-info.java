@@ -1,2 +1,5 @@
-/** Figures for operators: events, the age of troubles, traffic by topic, lag of groups, settings in use. */
+/**
+ * Monitoring data for operators: cluster events, the age of problems, traffic by topic, consumer lag, and recent metric
+ * history.
+ */
 package io.lograft.broker.monitoring;

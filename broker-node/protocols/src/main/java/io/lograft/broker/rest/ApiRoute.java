@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The requests that the listener serves. Pure. */
+/** The endpoints of the REST API, each with its HTTP method, path and query parameters. Pure. */
 enum ApiRoute {
     DESCRIBE_API("DescribeApi", "GET", "/openapi.json", ""),
     LIST_TOPICS("ListTopics", "GET", "/topics", ""),
@@ -44,12 +44,12 @@ enum ApiRoute {
         return path;
     }
 
-    /** The names that the query may have. */
+    /** Returns the names of the allowed query parameters. */
     Set<String> parameters() {
         return parameters.isEmpty() ? Set.of() : Set.of(parameters.split(" "));
     }
 
-    /** The parts of the path that stand in the place of its variables, or nothing for another path. */
+    /** Returns the values of the path variables, or empty if the path does not match. */
     Optional<List<String>> match(String rawPath) {
         String[] wanted = path.split("/", -1);
         String[] given = rawPath.split("/", -1);

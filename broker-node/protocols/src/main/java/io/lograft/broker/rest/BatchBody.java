@@ -143,7 +143,7 @@ final class BatchBody {
         return mistake("is an unknown field; known are " + known);
     }
 
-    /** Names the place by a JSON pointer, such as /records/3/value. */
+    /** Returns an error that gives its location as a JSON pointer, such as /records/3/value. */
     private RefusedException mistake(String what) {
         return RestRefusal.invalid(
                 TopicRules.abbreviate(json.getParsingContext().pathAsPointer().toString()) + " " + what);

@@ -11,11 +11,14 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** How keys and values stand in JSON: the embedded formats of version 2 of Confluent's proxy. Pure. */
+/**
+ * The encodings of record keys and values in the REST API's JSON. They are the embedded formats of Confluent REST Proxy
+ * v2. Pure.
+ */
 enum EmbeddedFormat {
     /** Keys and values are JSON themselves, and the values of headers are text. */
     JSON("application/vnd.kafka.json.v2+json"),
-    /** All are Base64. */
+    /** Keys, values and header values are Base64. */
     BINARY("application/vnd.kafka.binary.v2+json");
 
     private static final int BYTES_PER_CONTROL = 5;
@@ -69,7 +72,10 @@ enum EmbeddedFormat {
         json.writeEndObject();
     }
 
-    /** What is not JSON comes as a string with its format beside it, so that no record can stop a reader. */
+    /**
+     * Writes a key or value. One that is not JSON is written as a string with a format field, so that no record can
+     * block a reader.
+     */
     private void writePayload(JsonGenerator json, String name, ByteString bytes) throws IOException {
         boolean isText = this == JSON && bytes != null && isText(bytes);
         if (isText && JsonBodies.isValue(bytes)) {

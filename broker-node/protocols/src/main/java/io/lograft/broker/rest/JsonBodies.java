@@ -14,9 +14,10 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 
 /**
- * Reads and writes JSON as a stream of tokens, so that a body takes no more memory than its records. Pure.
+ * Reads and writes the REST API's JSON as a stream of tokens, so that a body takes no more memory than its records.
+ * Pure.
  *
- * <p>It uses Jackson because Gson's reader does not tell at which byte a value begins.
+ * <p>It uses Jackson, because Gson's reader does not report the byte position of a value.
  */
 final class JsonBodies {
     /** Without the detection of other encodings than UTF-8, a parser knows the byte at which each token begins. */
@@ -49,7 +50,7 @@ final class JsonBodies {
         return WebResponse.of(status, "application/json", text.append('\n').toString());
     }
 
-    /** Editors on Windows begin a file with this mark. */
+    /** Removes the byte order mark with which editors on Windows begin a file. */
     static ByteString withoutMark(ByteString body) {
         return body.startsWith(BYTE_ORDER_MARK) ? body.substring(BYTE_ORDER_MARK.size()) : body;
     }

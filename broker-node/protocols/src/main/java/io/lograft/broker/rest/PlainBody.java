@@ -7,7 +7,10 @@ import io.lograft.proto.v1.Header;
 import io.lograft.proto.v1.NewRecord;
 import io.lograft.proto.v1.PublishOneRequest;
 
-/** Reads a body that is one value, or one value in each line. The query has the rest of the record. Pure. */
+/**
+ * Parses the body of a REST produce request that is one raw record value, or one value per line. The query parameters
+ * supply the other fields. Pure.
+ */
 final class PlainBody {
     private PlainBody() {}
 

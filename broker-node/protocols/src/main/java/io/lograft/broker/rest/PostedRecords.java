@@ -7,9 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;
 
-/** The records of one request. Tiny records take far more memory than their bytes, so they are counted. For one thread. */
+/**
+ * Collects the records of one REST produce request. Limits their number and charges memory for each, because tiny
+ * records take far more memory than their bytes. Not thread-safe.
+ */
 final class PostedRecords {
-    /** Of records and headers together. */
+    /** The limit on records and headers together. */
     static final int ITEMS_MAX = 50_000;
 
     static final int HEADERS_MAX = 1_000;

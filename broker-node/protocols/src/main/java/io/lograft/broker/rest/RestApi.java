@@ -32,7 +32,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Serves the {@code rest://} listener: admits a request, counts it, and hands it to its route. Safe for use by several threads. */
+/**
+ * Serves the {@code rest://} listener: authenticates each request, records its metrics, and dispatches it to its route.
+ * Thread-safe.
+ */
 public final class RestApi implements Routes.Handler {
     public static final int BODY_BYTES_MAX = 8 << 20;
 
@@ -48,9 +51,9 @@ public final class RestApi implements Routes.Handler {
     private final Budgets budgets;
 
     /**
-     * What is known about the sender of a request.
+     * The checks on the sender of a request.
      *
-     * @param identity signs the sender in, or throws {@link RefusedException}
+     * @param identity authenticates the sender, or throws {@link RefusedException}
      * @param isUnderSafeName false if a web page may have pointed its own DNS name at this broker
      */
     public record Senders(Function<WebRequest, Identity> identity, Predicate<WebRequest> isUnderSafeName) {}
@@ -108,8 +111,8 @@ public final class RestApi implements Routes.Handler {
     }
 
     /**
-     * Any web page can send requests to the machines that its visitor reaches. A browser names the page in each POST. A
-     * page can read the answer to a GET only under its own name.
+     * Rejects requests from web pages, which can reach any machine that the browser can. A browser sends the page's
+     * origin with each POST. A page can read the response to a GET only under its own host name (DNS rebinding).
      */
     private void checkSender(WebRequest request) {
         if (request.header("Origin").isPresent()
@@ -155,7 +158,10 @@ public final class RestApi implements Routes.Handler {
         }
     }
 
-    /** Counts the response until it is sent. Only a read is refused afterwards, as any other request has made its change. */
+    /**
+     * Serves the request, and charges the response's memory until it is sent. Only a read is rejected afterwards,
+     * because any other request has already made its change.
+     */
     private WebResponse withinBudget(ApiRoute route, RoutedRequest call, Consumer<RestRefusal> onFailure) {
         Tenant tenant = Tenant.of(call.caller().identity());
         Pool.Lease unread = budgets.responses().lease(tenant);

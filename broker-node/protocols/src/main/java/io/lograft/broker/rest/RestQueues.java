@@ -7,7 +7,10 @@ import io.lograft.proto.v1.ReceiveOneResponse;
 import io.lograft.proto.v1.SettleOneRequest;
 import io.lograft.proto.v1.WorkAction;
 
-/** The routes of queues. The receipt has all the state, so a worker may settle at any broker. */
+/**
+ * The REST endpoints that receive and settle queue records. The receipt holds all state, so a worker may settle at any
+ * broker.
+ */
 final class RestQueues {
     private static final WebResponse NO_CONTENT = WebResponse.of(204, "application/json", "");
 

@@ -10,7 +10,7 @@ import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.proto.v1.MetadataServiceGrpc;
 import io.lograft.proto.v1.TopicSummary;
 
-/** The routes that list topics and read a partition. */
+/** The REST endpoints that list topics and read a partition. */
 final class RestReads {
     static final int WAIT_MS_MAX = 30_000;
 
@@ -33,7 +33,10 @@ final class RestReads {
         });
     }
 
-    /** The first record comes even if it has more than {@code max_bytes}, so that a reader always gets on. */
+    /**
+     * Reads records. The first is returned even if it exceeds {@code max_bytes}, so that a reader always makes
+     * progress.
+     */
     static WebResponse records(RoutedRequest call) {
         RestParameters given = call.parameters();
         long bytesMax = given.number("max_bytes", 1, Long.MAX_VALUE).orElse(Long.MAX_VALUE);

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Writes the records of a request by one PublishBatch stream.
+ * Writes the records of a REST produce request through one PublishBatch stream, and builds the response.
  *
- * @param producer empty for none
+ * @param producer the name of a named producer, or empty
  * @param firstSequence 0 without a producer
  */
 record RestWrites(String producer, long firstSequence) {
@@ -63,7 +63,9 @@ record RestWrites(String producer, long firstSequence) {
         return batches;
     }
 
-    /** The failure that gives the request its status. One that a retry may mend comes first, or that record would be lost. */
+    /**
+     * Returns the failure that determines the HTTP status. A retriable one has priority, or its record would be lost.
+     */
     static Optional<RestRefusal> failureOf(List<PublishResponse> results) {
         return results.stream()
                 .filter(PublishResponse::hasFailure)

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The next manifest of a partition while it is being put together. */
+/** Builds a partition's next manifest, the list of its objects in remote storage. */
 final class ManifestDraft {
     private final List<RemoteObject> entries = new ArrayList<>();
     private final List<EpochStart> epochs = new ArrayList<>();
@@ -22,7 +22,7 @@ final class ManifestDraft {
     private long endOffset;
     private long uploadedMs;
 
-    /** Without objects. */
+    /** Starts a manifest without objects. */
     ManifestDraft(boolean isBackup, long startOffset, long tombstonesNeededFrom) {
         this.isBackup = isBackup;
         this.tombstonesNeededFrom = tombstonesNeededFrom;

@@ -7,7 +7,10 @@ import io.lograft.metadata.command.RemoteExtent;
 import java.util.List;
 import java.util.Optional;
 
-/** What a {@link RemoteLog} has its shell do. It asks for one at a time, and each is answered by one event. */
+/**
+ * An object store or metadata operation that a {@link RemoteLog} requests from its shell. One is in flight at a time,
+ * and each results in one event.
+ */
 public sealed interface RemoteEffect {
     /** True if it reads the manifest or its pages, and nothing else. */
     default boolean readsManifest() {

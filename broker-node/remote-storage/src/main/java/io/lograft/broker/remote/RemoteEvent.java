@@ -7,10 +7,13 @@ import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.model.EpochStart;
 import java.util.List;
 
-/** What a {@link RemoteLog} is told. Each event but {@link Looked} answers its last effect. */
+/**
+ * An input to the tiered storage state machine {@link RemoteLog}. Every event except {@link Looked} is the result of
+ * its last effect.
+ */
 public sealed interface RemoteEvent {
     /**
-     * The present state of the partition, about once a second and after each answer.
+     * The partition's current state, delivered about once a second and after each result.
      *
      * @param owesTail its topic is sealed, and the quorum waits for its {@link RemoteEffect.ConfirmTail}
      */
@@ -25,7 +28,7 @@ public sealed interface RemoteEvent {
     /** The entries of a manifest that replaces a lost one. */
     record ObjectsFound(List<RemoteObject> entries) implements RemoteEvent {}
 
-    /** {@code epochs}: of the object's batches. */
+    /** An object was uploaded; {@code epochs} are the leader epochs of its batches. */
     record Uploaded(RemoteObject object, List<EpochStart> epochs) implements RemoteEvent {}
 
     /**

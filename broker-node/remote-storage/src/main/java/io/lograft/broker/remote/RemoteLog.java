@@ -22,25 +22,26 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * One partition's remote storage, for one leader epoch: decides on uploads, expiry and commits. It has one effect under
- * way at a time, and decides only when it is shown the partition. Owned by: the loop of its shell.
+ * The tiered storage state machine of one partition's leader, for one leader epoch. It decides when to upload, expire
+ * objects, and commit a new manifest pointer to the metadata. It has one effect in flight at a time, and starts one
+ * only on a tick. Owned by: the loop of its shell.
  *
  * <p>{@link RemotePhase} has the steps of a change.
  *
- * <p>A failed upload is given up, and left to the {@link Sweeper}. A manifest and its commit are repeated until the
- * metadata show the pointer, because a commit without an answer may still take place.
+ * <p>A failed upload is abandoned, and left to the {@link Sweeper}. A manifest and its commit are retried until the
+ * metadata shows the pointer, because a commit without a response may still take effect.
  */
 public final class RemoteLog {
     private static final long PAUSE_MS_MAX = 15_000;
     private static final long SEARCH_PAUSE_MS_MAX = 3_600_000;
 
-    /** The answer that the shell owes. */
+    /** The effect, if any, whose result is outstanding. */
     private sealed interface Owed {
         record Nothing() implements Owed {}
 
         record AnswerTo(RemoteEffect effect) implements Owed {}
 
-        /** The pointer has changed under the effect, so its answer is ignored. */
+        /** The pointer changed while the effect was in flight, so its result is ignored. */
         record OutdatedAnswer() implements Owed {}
     }
 
@@ -55,7 +56,7 @@ public final class RemoteLog {
 
     private RemoteLogRecord pointer;
 
-    /** The one that the pointer names; empty if it names none, or until it is loaded. */
+    /** The manifest that the pointer names; empty if it names none, or until it is loaded. */
     private Optional<Manifest> manifest = Optional.empty();
 
     private RemotePhase phase = new Idle();
@@ -66,7 +67,7 @@ public final class RemoteLog {
     /** The records below have waited for a whole interval or are asked for, and are uploaded even if they take several objects. */
     private long overdueOffset;
 
-    /** Where the log ended at the first look. */
+    /** The log end offset at the first tick. */
     private long inheritedEnd = Long.MAX_VALUE;
 
     private long dueSinceMs = Long.MAX_VALUE;
@@ -104,12 +105,15 @@ public final class RemoteLog {
         }
     }
 
-    /** What retention would delete by the last look, if nothing held it. Empty if the replica's own retention applies. */
+    /**
+     * Returns the offset below which retention would delete as of the last tick, ignoring holds. Empty if the replica's
+     * own retention applies.
+     */
     public OptionalLong expiredBelow() {
         return expiredBelow;
     }
 
-    /** A restore point needs the records below this offset, so they are due from the next look on. */
+    /** Makes the records below this offset due for upload at the next tick, because a restore point needs them. */
     public void hasten(long belowOffset) {
         overdueOffset = Math.max(overdueOffset, belowOffset);
     }
@@ -349,7 +353,7 @@ public final class RemoteLog {
         return keys.key(kind, number, random.getAsLong());
     }
 
-    // ---- answers
+    // ---- results
 
     private void answered(RemoteEffect effect, RemoteEvent answer, long nowMs) {
         switch (answer) {
@@ -395,7 +399,7 @@ public final class RemoteLog {
 
     private void failed(RemoteEffect effect, long nowMs) {
         if (effect instanceof RemoteEffect.ListKeys || effect instanceof RemoteEffect.Delete) {
-            // Uploads go on, for example if the credentials lack the right to delete.
+            // Uploads continue, for example if the credentials lack permission to delete.
             sweeper.failed(nowMs);
             return;
         }

@@ -4,16 +4,16 @@ import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import java.util.Optional;
 
 /**
- * How far a {@link RemoteLog} is on the way to its next pointer.
+ * The phase of a {@link RemoteLog} between starting an upload and committing the new manifest pointer.
  *
  * <pre>
- * Idle ──▶ Drafting ──▶ Storing ──▶ Committing ──the metadata show the pointer──▶ Idle
+ * Idle ──▶ Building ──▶ Storing ──▶ Committing ──the metadata show the pointer──▶ Idle
  * </pre>
  *
  * <ul>
- *   <li>A new start or other settings need no upload, and go from Idle to Storing.
- *   <li>A partition that gives up its objects needs no store, and goes to Committing from any phase.
- *   <li>Drafting and Storing can be given up. Committing cannot, because the quorum may have the proposal.
+ *   <li>A new start offset or new settings need no upload, and go from Idle to Storing.
+ *   <li>A partition that drops all its objects needs no store, and goes to Committing from any phase.
+ *   <li>Building and Storing can be abandoned. Committing cannot, because the quorum may have the proposal.
  *   <li>Any other pointer in the metadata leads to Idle.
  * </ul>
  */
@@ -27,11 +27,11 @@ sealed interface RemotePhase {
     /**
      * Objects are being uploaded, a page is being unfolded, or a lost manifest is being replaced.
      *
-     * @param endOffset the draft is complete once it ends here or later; 0 for one that uploads nothing
+     * @param endOffset the manifest is complete once it ends here or later; 0 if nothing is uploaded
      */
     record Drafting(ManifestDraft draft, long endOffset) implements RemotePhase {}
 
-    /** A new pointer is on its way to the quorum. */
+    /** A new pointer is chosen, but not committed yet. */
     sealed interface Changing extends RemotePhase {
         RemoteLogRecord pointer();
 

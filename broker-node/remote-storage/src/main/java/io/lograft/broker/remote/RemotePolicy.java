@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** What a partition needs in remote storage, by one look at it. */
+/**
+ * Evaluates a snapshot of a partition for tiered storage: whether an upload or a full rewrite is due, and where
+ * retention puts the remote start offset.
+ */
 record RemotePolicy(RemoteEvent.Looked look, RemoteLimits limits) {
     private LocalLog log() {
         return look.log();
@@ -24,7 +27,10 @@ record RemotePolicy(RemoteEvent.Looked look, RemoteLimits limits) {
         return log().tier().mode() == TierConfig.Mode.COPY;
     }
 
-    /** A tier that has records which the brokers lack stays one, even if the brokers' default turns to compaction. */
+    /**
+     * Returns true if the remote copy should be the backup of a compacted log rather than a tier. A tier with records
+     * that the brokers lack stays one, even if the default changes to compaction.
+     */
     boolean wantsBackup() {
         boolean isOnlyCopy =
                 !extent().isBackup() && extent().hasRecords() && extent().startOffset() < log().startOffset();

@@ -2,7 +2,7 @@ package io.lograft.broker.remote;
 
 import io.lograft.model.Backoff;
 
-/** The pause after a failure, which doubles with each further one. */
+/** Tracks the exponential backoff after failed remote storage operations. */
 final class RetryPause {
     private final Backoff pauses;
     private long pauseMs;

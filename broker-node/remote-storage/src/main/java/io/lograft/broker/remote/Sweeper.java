@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Deletes the keys that no manifest will name again: those that a commit has dropped, and those that a sweep finds.
- * It remembers a limited number of them, and leaves the rest to the next sweep.
+ * Deletes a partition's objects that no manifest will reference again: those that a commit has dropped, and those that
+ * a sweep (a listing of the store) finds. It tracks a limited number of keys, and leaves the rest to the next sweep.
  */
 final class Sweeper {
     static final int KEYS_MAX = 2 * ObjectStore.KEYS_MAX;
@@ -41,12 +41,12 @@ final class Sweeper {
         }
     }
 
-    /** The store may hold keys that are not known here. */
+    /** Schedules an early sweep, because the store may hold unknown keys. */
     void sweepSoon(long nowMs) {
         sweepAtMs = Math.min(sweepAtMs, nowMs + limits.deleteDelayMs());
     }
 
-    /** The pointer was set from outside, and may name any of the remembered keys. */
+    /** Cancels all pending deletions, because a pointer that was set from outside may reference those keys. */
     void forget(long nowMs) {
         dueMs.clear();
         sweepSoon(nowMs);
@@ -67,8 +67,9 @@ final class Sweeper {
     }
 
     /**
-     * A key of an earlier leader epoch can never be committed. Neither can one of this epoch, because a sweep runs only
-     * while no change is under way. A key of a later epoch belongs to a successor of which this leader has not heard.
+     * Schedules the unreferenced keys of a listing for deletion. A key of an earlier leader epoch can never be
+     * committed, nor one of this epoch, because a sweep runs only while no change is in flight. A key of a later epoch
+     * belongs to a successor, and is kept.
      */
     void swept(List<String> listed, Set<String> named, long nowMs) {
         pause.succeeded();

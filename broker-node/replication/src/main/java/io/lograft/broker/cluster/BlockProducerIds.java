@@ -12,8 +12,8 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Producer ids out of blocks that this broker took from the quorum; what is left of a block when the process ends is
- * never used. Safe for use by several threads.
+ * Allocates producer ids from blocks that this broker reserves in the metadata quorum. Ids left in a block when the
+ * process ends are never used. Thread-safe.
  */
 public final class BlockProducerIds {
     private static final int BLOCK_IDS = 1_000;
@@ -26,14 +26,14 @@ public final class BlockProducerIds {
     private long end;
     private boolean isAsking;
 
-    /** Takes the first block when the first id is asked for. */
+    /** Creates an allocator that reserves its first block on first use. */
     public BlockProducerIds(BrokerId self, BrokerSession session) {
         this.self = self;
         this.session = session;
     }
 
     /**
-     * A producer id that is unique in the cluster; fails with a gRPC status exception where no controller can be
+     * Returns a producer id that is unique in the cluster. Fails with a gRPC status exception if no controller can be
      * reached.
      */
     public CompletableFuture<Long> next() {

@@ -45,9 +45,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The shell of {@link SessionCore}, and the broker's way to the controller: turns the session stream into events and
- * effects into messages, and keeps the metadata that come down. Methods may be called by any thread. State is owned by:
- * metadata loop.
+ * A broker's session with the controller: registers, sends heartbeats and commands, and receives metadata. It is the
+ * shell of {@link SessionCore}. Methods may be called by any thread. State is owned by: metadata loop.
  */
 public final class BrokerSession implements ControllerLink, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerSession.class);
@@ -71,7 +70,7 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
     /** Null unless the present stream is registered. */
     private volatile ControllerPlace controller;
 
-    /** Does nothing yet. */
+    /** Creates a session that is idle until {@link #start}. */
     public BrokerSession(
             SessionConfig config,
             EventLoop loop,
@@ -103,14 +102,14 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
         vitals = source;
     }
 
-    /** Begins to look for the controller, and never stops until closed or refused. */
+    /** Starts searching for the controller, and keeps reconnecting until the session is closed or refused. */
     public void start() {
         loop.scheduleEvery(config.limits().heartbeatMs(), () -> driver.on(new SessionEvent.HeartbeatDue()));
         loop.whileBusy(config.limits().heartbeatMs(), this::keepAlive);
         post(new SessionEvent.SeekDue(0));
     }
 
-    /** A broker that works through a large change lives, and so does a controller whose messages wait behind it. */
+    /** Prevents session timeouts on both sides while the loop is busy with a large metadata change. */
     private void keepAlive() {
         if (controller != null) {
             executeOnStream(new SessionEffect.SendHeartbeat());
@@ -121,24 +120,27 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
     }
 
     /**
-     * Asks to be let in under this registration, now and after each fencing that the process survives.
+     * Requests to be unfenced under this broker epoch, now and whenever the running broker is fenced again.
      *
-     * @param lost replicas that the broker cannot vouch for; if they are too many for one command,
-     *     {@link SessionListener#registered} asks for the rest
+     * @param lost replicas that may lack records; if they are too many for one command,
+     *     {@link SessionListener#registered} is called again for the rest
      */
     public void unfence(long epoch, List<LostReplica> lost) {
         post(new SessionEvent.UnfenceWanted(epoch, List.copyOf(lost)));
     }
 
-    /** {@link #unfence} is to be called as after the first registration. Does nothing once the broker drains. */
+    /**
+     * Registers under a new epoch, after which {@link #unfence} must be called again. Does nothing once the broker is
+     * draining.
+     */
     @Override
     public void registerAgain(String reason) {
         post(new SessionEvent.RegistrationOutdated(reason));
     }
 
     /**
-     * Has all leaderships moved away that other brokers can take. Waits before that, within bounds, for replicas that
-     * are about to be in sync where this broker would leave too few.
+     * Moves away all leaderships that other brokers can take. If an ISR would become too small without this broker,
+     * first waits a limited time for replicas that are catching up.
      */
     public CompletableFuture<Void> drain() {
         post(new SessionEvent.DrainWanted());
@@ -164,7 +166,7 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
         return new BrokerRef(config.broker(), brokerEpoch);
     }
 
-    /** This process as it answers a controller's probe. */
+    /** Returns this process's response to a probe from the controller. */
     public ProbeResponse.Builder identity() {
         return ProbeResponse.newBuilder()
                 .setBrokerId(config.broker().value())
@@ -180,7 +182,7 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
         return keeper.image();
     }
 
-    /** Hears of the present image, if there is one, and of all that follow. */
+    /** Adds a listener, which receives the current image, if any, and every later one. */
     public void addListener(ImageListener imageListener) {
         loop.execute(() -> keeper.addListener(imageListener));
     }
@@ -190,7 +192,9 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
         return brokerEpoch;
     }
 
-    /** Empty before the first contact, unless the broker's directories knew it. */
+    /**
+     * Returns the cluster id. It is empty before the first registration, unless the log directories have recorded it.
+     */
     public String clusterId() {
         return clusterId;
     }
@@ -200,19 +204,19 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
         return Optional.ofNullable(controller).map(ControllerPlace::broker);
     }
 
-    /** The voters of the metadata quorum as heard of last; empty before the first word of them. */
+    /** Returns the last known voters of the metadata quorum, or an empty set if none have been received. */
     public VoterSet voters() {
         return finder.learned();
     }
 
-    /** Has the controller change the voters, whichever broker that is by then; fails as a call to it would. */
+    /** Sends a voter change to the current controller. Fails with the same errors as a direct call. */
     public CompletableFuture<ChangeVotersResponse> changeVoters(ChangeVotersRequest.Builder change) {
         return calls.changeVoters(change.setClusterId(clusterId).build());
     }
 
     /**
-     * Sends proposals to the controller. The image shows their outcome. False where there is no controller
-     * now or the stream takes no more: propose again later.
+     * Sends ISR proposals to the controller. Their outcome appears in a later image. Returns false if there is no
+     * controller or the loop is overloaded. A full stream drops them too, so the caller must propose again later.
      */
     public boolean proposeIsr(List<IsrProposal> proposals) {
         return sendIfActive(() -> SessionRequest.newBuilder()
@@ -220,7 +224,10 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
                 .build());
     }
 
-    /** Asks that others lead partitions in this broker's place; the same as {@link #proposeIsr} in all else. */
+    /**
+     * Requests that other brokers take over the leadership of these partitions. Returns false if the request must be
+     * retried, like {@link #proposeIsr}.
+     */
     public boolean requestHandOver(List<HandOverRequest> requests) {
         return sendIfActive(() -> SessionRequest.newBuilder()
                 .setHandOver(encode(new MetadataCommand.HandOverLeadership(requests)))
@@ -240,8 +247,8 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
     }
 
     /**
-     * Has a command carried out. The reply comes once this broker's image has the change. Waits for a controller, up to
-     * the request timeout; OUTCOME_UNKNOWN says that the command may or may not have been carried out.
+     * Submits a command, and completes once this broker's image contains the change. Waits for a controller up to the
+     * request timeout. After {@code OUTCOME_UNKNOWN}, the command may or may not have been applied.
      */
     @Override
     public CompletableFuture<CommandReply> submit(MetadataCommand command) {
@@ -253,7 +260,7 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
         return config.limits().requestTimeoutMs();
     }
 
-    /** As {@link #submit(MetadataCommand)}, with a timeout of its own. */
+    /** Submits a command like {@link #submit(MetadataCommand)}, but with the given timeout. */
     public CompletableFuture<CommandReply> submit(MetadataCommand command, long timeoutMs) {
         return calls.submit(command, clusterId, timeoutMs);
     }
@@ -401,7 +408,9 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
 
     // ---- messages of the controller
 
-    /** A controller's messages are checked as a client's are: none may end this broker. */
+    /**
+     * Handles a message from the controller. It is validated like client input, so that it cannot crash this broker.
+     */
     private void handle(ControllerPlace voter, SessionResponse response) {
         driver.on(new SessionEvent.Received());
         switch (response.getMessageCase()) {

@@ -37,7 +37,7 @@ import java.util.stream.Collectors;
 final class Configurations {
     private Configurations() {}
 
-    /** How one broker is to run its replica. */
+    /** Builds the specification of this broker's replica of a partition. */
     static ReplicaSpec spec(
             ClusterImage image, TopicImage topic, PartitionImage partition, BrokerId self, ReplicaDefaults defaults) {
         List<Member> members = partition.replicas().stream()
@@ -91,7 +91,7 @@ final class Configurations {
                 : Optional.empty();
     }
 
-    /** The followers that a leader fills at a limited rate. */
+    /** Returns the replicas that a throttled reassignment adds and that are not yet in the ISR. */
     static ReplicaSpec.Joining joining(PartitionImage partition) {
         return partition
                 .reassignment()
@@ -116,7 +116,7 @@ final class Configurations {
                         && new SickReplicas(image, partition).mayBeInSync(id, minimum));
     }
 
-    /** A topic's own settings over the broker's; the quorum has checked their values. */
+    /** Applies a topic's overrides to the broker's log settings. The quorum has already validated the values. */
     static LogConfig logConfig(LogConfig broker, Map<String, String> topic) {
         return new LogConfig(
                 StorageSettingTable.SEGMENT_BYTES.ofTopic(topic).orElse(broker.segmentBytes()),

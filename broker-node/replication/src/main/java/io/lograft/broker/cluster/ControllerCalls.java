@@ -32,15 +32,15 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Commands and barriers on their way to the controller. A call that was certainly not carried out is sent again, to the
- * next controller if need be, until time runs out.
+ * Sends a broker's commands, metadata barriers and voter changes to the controller. A call that certainly had no effect
+ * is retried until its timeout, on a new controller if necessary.
  *
  * <p>Owned by: metadata loop; {@link #submit} and {@link #changeVoters} may be called by any thread.
  */
 final class ControllerCalls {
     private static final int CALLS_MAX = 1_024;
     private static final long RETRY_MS = 50;
-    /** How much sooner than the call a controller gives up a change of the voters. */
+    /** How long before the call's deadline the controller abandons a voter change. */
     private static final long ANSWER_MS_MAX = 1_000;
 
     private final EventLoop loop;
@@ -64,12 +64,12 @@ final class ControllerCalls {
             this.deadlineMs = loop.clock().nowMs() + allowedMs;
         }
 
-        /** Sends it; must lead to {@link #failed}, or to the end of the call. */
+        /** Sends the request. This must eventually call {@link #failed} or complete the call. */
         abstract void send(Channel channel, long leftMs);
 
         abstract void end(ErrorCode error, String message);
 
-        /** True where the failure does not mean that nothing was done, and doing it twice would matter. */
+        /** Returns true if the call must not be retried, because it may have taken effect and is not idempotent. */
         abstract boolean isOver(RemoteError failure);
 
         final void begin() {
@@ -124,7 +124,7 @@ final class ControllerCalls {
             }
         }
 
-        /** False where the call is over already. */
+        /** Removes the call and cancels its timers. Returns false if it has already ended. */
         final boolean remove() {
             if (!open.remove(this)) {
                 return false;
@@ -150,7 +150,7 @@ final class ControllerCalls {
 
                 @Override
                 public void onCompleted() {
-                    // The answer came before.
+                    // onNext has already handled the response.
                 }
             };
         }
@@ -268,7 +268,9 @@ final class ControllerCalls {
                             onLoop(this::answered));
         }
 
-        /** The controller has to give up before this call does, so that its answer says what became of the change. */
+        /**
+         * Returns the controller's timeout. It is shorter than the call's, so that the outcome can still be reported.
+         */
         private static int workMs(long leftMs) {
             return (int) Math.max(1, leftMs - Math.min(ANSWER_MS_MAX, leftMs / 4));
         }
@@ -279,7 +281,10 @@ final class ControllerCalls {
             }
         }
 
-        /** A controller that gives up early was deposed, and its successor knows what became of the change. */
+        /**
+         * Retries after an early {@code OUTCOME_UNKNOWN}: that controller was deposed, and its successor knows the
+         * outcome.
+         */
         @Override
         void failed(RemoteError failure) {
             if (failure.code() == ErrorCode.OUTCOME_UNKNOWN && leftMs() > ANSWER_MS_MAX) {
@@ -299,7 +304,7 @@ final class ControllerCalls {
 
         @Override
         void end(ErrorCode error, String message) {
-            // A call that broke off may have been carried out; the caller looks at the quorum before asking again.
+            // An interrupted call may have taken effect, so the caller checks the quorum before it retries.
             boolean isUnknown = error == ErrorCode.UNAVAILABLE
                     || error == ErrorCode.REQUEST_TIMED_OUT
                     || (isRepeated && error == ErrorCode.CONTROLLER_UNAVAILABLE);
@@ -329,14 +334,14 @@ final class ControllerCalls {
         return outcome;
     }
 
-    /** Loop only; other threads come by {@link SharedBarrier}. */
+    /** Starts a metadata barrier. Must be called on the loop; other threads use {@link SharedBarrier}. */
     CompletableFuture<Long> barrier(String clusterId) {
         CompletableFuture<Long> outcome = new CompletableFuture<>();
         new Barrier(BarrierRequest.newBuilder().setClusterId(clusterId).build(), outcome).begin();
         return outcome;
     }
 
-    /** The request names its own time. */
+    /** Sends a voter change, with the timeout given in the request. */
     CompletableFuture<ChangeVotersResponse> changeVoters(ChangeVotersRequest request) {
         CompletableFuture<ChangeVotersResponse> outcome = new CompletableFuture<>();
         if (!loop.tryExecute(() -> new VoterChange(request, outcome).begin())) {
@@ -345,7 +350,7 @@ final class ControllerCalls {
         return outcome;
     }
 
-    /** There is a controller: what waited for one goes out at once. */
+    /** Retries all waiting calls at once, because a controller is now available. */
     void controllerChanged() {
         for (Call call : List.copyOf(open)) {
             if (call.retry != null) {

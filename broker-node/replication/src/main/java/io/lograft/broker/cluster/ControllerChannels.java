@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * One channel to each gRPC port at which the controller may be.
+ * Caches one gRPC channel for each address at which a broker may find the controller.
  *
  * <p>Owned by: metadata loop.
  */
@@ -21,7 +21,7 @@ final class ControllerChannels implements AutoCloseable {
         this.dialer = dialer;
     }
 
-    /** A channel that tries to connect now, even if it failed a moment ago. */
+    /** Returns the channel to an endpoint, and resets its reconnect backoff. */
     ManagedChannel to(ControllerPlace place) {
         ManagedChannel channel =
                 channels.computeIfAbsent(place.address(), at -> dialer.channel(place.host(), place.port()));
@@ -29,7 +29,7 @@ final class ControllerChannels implements AutoCloseable {
         return channel;
     }
 
-    /** Lets the next call resolve the place's name again, and use a new connection. Running calls continue. */
+    /** Makes the next call resolve the host name again and use a new connection. Calls in flight continue. */
     void reconnect(ControllerPlace place) {
         ManagedChannel channel = channels.get(place.address());
         if (channel != null) {
@@ -37,7 +37,7 @@ final class ControllerChannels implements AutoCloseable {
         }
     }
 
-    /** Gives up the channels to all other places; calls that are under way there still end. */
+    /** Shuts down the channels to all other endpoints. Their calls in flight still complete. */
     void keepOnly(Collection<ControllerPlace> places) {
         Set<String> kept = places.stream().map(ControllerPlace::address).collect(Collectors.toSet());
         channels.entrySet().removeIf(entry -> {

@@ -25,18 +25,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks all voters at once who the controller is: those that the configuration names and those that a broker has told of
- * since. Only the one that says "I am" counts: what others believe may be stale, and a controller that is up answers
- * for itself. A voter that is none waits a little before it says so, and answers the moment it becomes it. A silent
- * voter delays nothing: after a moment another round may begin, though a late answer is still good.
+ * Finds the active controller by querying all configured and discovered voters in parallel. Only a broker that names
+ * itself counts, because the others may be out of date. A voter that is not the controller delays its response briefly,
+ * and responds at once if it is elected meanwhile. An unresponsive voter does not delay the next round, and its late
+ * response is still used.
  *
- * <p>A voter's gRPC port may have changed since the quorum was formed or the configuration written, while its Raft port
- * is still the same and the quorum elects it. So a voter is asked at each address that is known of it: as configured,
- * as the quorum has it, and as it registered last. This broker is asked, too, as no other may know yet where it is; and
- * where an answer says at which address the controller has registered, that one is asked in the same round.
+ * <p>A voter's gRPC port may change while its Raft port stays the same, so that it can still be elected. Each voter is
+ * therefore queried at all its known addresses: from the configuration, the quorum and its last registration. The local
+ * broker is queried too, since no other may know its address yet. If a response contains the controller's address, that
+ * is queried in the same round.
  *
- * <p>A controller of another cluster counts only where no broker of this cluster answers: one voter that was restarted
- * with an old configuration must not draw the brokers of a running cluster away.
+ * <p>A controller of another cluster counts only if no broker of this cluster responds. Otherwise one voter restarted
+ * with an old configuration could draw the brokers away from a running cluster.
  *
  * <p>Owned by: metadata loop.
  */
@@ -44,7 +44,7 @@ final class ControllerFinder {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerFinder.class);
     private static final long ANSWER_TIMEOUT_MS = 1_000;
     private static final long ROUND_MS = 150;
-    /** Longer than a round and the pause after it, so that a request always waits at each voter. */
+    /** Longer than a round plus the backoff after it, so that a request is always waiting at each voter. */
     private static final int WAIT_MS = 300;
 
     private final EventLoop loop;
@@ -52,13 +52,13 @@ final class ControllerFinder {
     private final List<VoterAddress> configured;
     private final Supplier<ControllerPlace> self;
     private volatile VoterSet learned = VoterSet.UNKNOWN;
-    /** Where the controller is by the last answer that knew it. */
+    /** The controller's address, from the last response that contained one. */
     private Optional<ControllerPlace> hint = Optional.empty();
 
     /**
-     * Sends nothing yet.
+     * Creates an idle finder.
      *
-     * @param self where this broker's own gRPC port is
+     * @param self supplies the local gRPC endpoint
      */
     ControllerFinder(
             EventLoop loop,
@@ -71,12 +71,12 @@ final class ControllerFinder {
         this.self = self;
     }
 
-    /** The voters as heard of last. Any thread. */
+    /** Returns the last known voters. May be called by any thread. */
     VoterSet learned() {
         return learned;
     }
 
-    /** A broker told who the voters are. */
+    /** Records a voter set reported by a broker, unless it is empty or out of date. */
     void learn(VoterSet voters) {
         if (!voters.voters().isEmpty() && voters.index() >= learned.index()) {
             learned = voters;
@@ -84,8 +84,8 @@ final class ControllerFinder {
     }
 
     /**
-     * Calls back on the loop: with the controller, at most once; before that, at most once, with nothing, when all
-     * that were asked have answered or the time of the round is over.
+     * Starts one round of queries. The callback runs on the loop, and receives the controller at most once. Before that
+     * it may receive one empty result, when all queries have ended or the round times out.
      *
      * @param image the newest metadata that this broker has
      */
@@ -97,7 +97,7 @@ final class ControllerFinder {
         places.forEach(round::ask);
     }
 
-    /** Each address once. */
+    /** Returns the endpoints to query, without duplicates. */
     private Collection<ControllerPlace> places(ClusterImage image) {
         List<VoterAddress> voters =
                 Stream.concat(learned.addresses().stream(), configured.stream()).toList();
@@ -153,7 +153,7 @@ final class ControllerFinder {
 
                                 @Override
                                 public void onCompleted() {
-                                    // The answer came before.
+                                    // onNext has already handled the response.
                                 }
                             });
         }
@@ -168,7 +168,7 @@ final class ControllerFinder {
         }
 
         private void judge(ControllerPlace asked, FindControllerResponse answer) {
-            // A broker of an older build does not say who it is.
+            // Brokers of older versions do not send their id.
             ControllerPlace place = answer.hasBrokerId()
                     ? new ControllerPlace(new BrokerId(answer.getBrokerId()), asked.host(), asked.port())
                     : asked;
@@ -209,7 +209,7 @@ final class ControllerFinder {
             }
         }
 
-        /** One of those that were asked is done with. */
+        /** Counts a query as ended, and finishes the round after the last one. */
         private void failed() {
             missing--;
             if (missing > 0) {

@@ -6,14 +6,14 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.image.ClusterImage;
 import java.util.concurrent.CompletableFuture;
 
-/** The broker's session, as far as its log directories need it. Safe for use by several threads. */
+/** The part of the broker's session with the controller that the code for log directories uses. Thread-safe. */
 public interface ControllerLink {
     ClusterImage image();
 
     /** The broker's last registration. */
     BrokerRef registration();
 
-    /** The reply comes once {@link #image} has the change. */
+    /** Submits a command, and completes once {@link #image} contains the change. */
     CompletableFuture<CommandReply> submit(MetadataCommand command);
 
     /** Registers under a new epoch, and has the former registration fenced in the same step. */

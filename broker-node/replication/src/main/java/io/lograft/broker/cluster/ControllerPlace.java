@@ -6,9 +6,9 @@ import io.lograft.model.AddressText;
 import io.lograft.model.BrokerId;
 
 /**
- * A gRPC port at which the controller may be.
+ * A gRPC address at which a broker may find the controller.
  *
- * @param broker whose port it is said to be
+ * @param broker the broker that is expected at this address
  * @param host without brackets
  */
 record ControllerPlace(BrokerId broker, String host, int port) {
@@ -16,17 +16,17 @@ record ControllerPlace(BrokerId broker, String host, int port) {
         host = AddressText.bare(host);
     }
 
-    /** Where the voters' own addresses say. */
+    /** Returns the gRPC endpoint of a voter address. */
     static ControllerPlace of(VoterAddress voter) {
         return new ControllerPlace(voter.broker(), voter.host(), voter.grpcPort());
     }
 
-    /** Where a registration says. */
+    /** Returns the gRPC endpoint of a broker registration. */
     static ControllerPlace of(BrokerId broker, BrokerAddress address) {
         return new ControllerPlace(broker, address.host(), address.port());
     }
 
-    /** False where no connection can be tried, as the text or the number is none. */
+    /** Returns false if the host is blank or the port is out of range. */
     boolean isReachable() {
         return !host.isBlank() && port > 0 && port <= 65_535;
     }

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 
 /**
- * The newest image that this broker has. It only moves forward: an older one, from a controller that trails, is not
- * taken. Also knows who waits for an index to be reached.
+ * Holds a broker's newest metadata image, applies the controller's updates to it, and notifies listeners and tasks that
+ * wait for an index. An older image from a lagging controller is rejected.
  *
  * <p>Owned by: metadata loop; the image may be read by any thread.
  */
@@ -28,7 +28,7 @@ final class ImageKeeper {
         UNCHANGED,
         /** Changes are missing in between, or the controller is behind: the session must be reopened. */
         OUT_OF_STEP,
-        /** It cannot be read; {@link #fault} says why. */
+        /** The message cannot be decoded; {@link #fault} has the reason. */
         MALFORMED
     }
 
@@ -44,7 +44,7 @@ final class ImageKeeper {
         return image;
     }
 
-    /** The listener is told of the present image at once, if there is one. */
+    /** Adds a listener, and calls it at once with the current image, if there is one. */
     void addListener(ImageListener listener) {
         listeners.add(listener);
         if (image.index() > 0) {
@@ -66,7 +66,7 @@ final class ImageKeeper {
         waiters.remove(new Waiter(index, task));
     }
 
-    /** A new stream begins: parts that came on the one before are worth nothing. */
+    /** Discards the image parts received on the previous stream. */
     void restart() {
         parts.clear();
     }
@@ -76,7 +76,7 @@ final class ImageKeeper {
         return fault;
     }
 
-    /** The records; empty where one of them cannot be read. */
+    /** Decodes the records, or returns empty if any is malformed. */
     private Optional<List<MetadataRecord>> decode(List<ByteString> encoded) {
         List<MetadataRecord> records = new ArrayList<>(encoded.size());
         try {

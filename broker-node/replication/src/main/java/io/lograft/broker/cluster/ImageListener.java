@@ -5,7 +5,7 @@ import io.lograft.metadata.image.ClusterImage;
 import java.util.List;
 import java.util.Optional;
 
-/** Hears of each new image, in order. Called on the metadata loop; must not block. */
+/** Receives each new metadata image of a broker, in order. Called on the metadata loop; must not block. */
 public interface ImageListener {
 
     /**

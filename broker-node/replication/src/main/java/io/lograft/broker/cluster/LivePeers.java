@@ -11,15 +11,15 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Tells which other brokers are live, whenever that changes; none while this broker itself is not. Owned by: metadata
- * loop.
+ * Notifies a listener whenever the set of other live brokers changes. The set is empty while this broker is not live
+ * itself. Owned by: metadata loop.
  */
 public final class LivePeers implements ImageListener {
     private final BrokerId self;
     private final Consumer<Set<BrokerId>> listener;
     private Set<BrokerId> told = Set.of();
 
-    /** Tells the listener, on the metadata loop. */
+    /** Creates a notifier that calls the listener on the metadata loop. */
     public LivePeers(BrokerId self, Consumer<Set<BrokerId>> listener) {
         this.self = self;
         this.listener = listener;

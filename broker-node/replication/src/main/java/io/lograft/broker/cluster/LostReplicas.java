@@ -22,44 +22,44 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Works out which replicas a broker cannot vouch for, after a start and later. Pure.
+ * Finds a broker's lost replicas, which may lack records that they once had. Used at startup and later. Pure.
  *
- * <p>A replica is looked for in the directory that the metadata name, and nowhere else. One whose directory cannot be
- * used now is not lost but offline, as long as a directory that is configured is missing.
+ * <p>Only the log directory assigned in the metadata is searched for a replica. If that directory is unusable, the
+ * replica is offline rather than lost, as long as some configured directory is missing.
  *
- * <p>A log that is not there is no loss where the directory is the one that the broker had before: a partition's
- * directory is made durably before its first append, so the replica has never had a record. It is a loss where the
- * directory is new, and the broker is not.
+ * <p>A missing log is not a loss if the broker had the same log directory before: a partition's directory is created
+ * durably before its first append, so the replica never had a record. It is a loss if a known broker has a new log
+ * directory.
  */
 public final class LostReplicas {
 
     /**
-     * How the log directory was found.
+     * The state of a log directory at startup.
      *
-     * @param isNew it had never been used
-     * @param brokerEpoch the registration recorded in it, -1 for none
-     * @param tailsAreSafe what was in the page cache when the last process ended is still there
+     * @param isNew the directory had never been used
+     * @param brokerEpoch the broker epoch recorded in it, -1 for none
+     * @param tailsAreSafe the previous process's writes to the page cache have survived
      */
     public record Found(boolean isNew, long brokerEpoch, boolean tailsAreSafe) {}
 
     /** The state of one replica's log after recovery. */
     public record LogState(FlushMode mode, int lastEpoch, long logEndOffset) {
-        /** The log must not change meanwhile. */
+        /** Reads the state of a log, which must not change during the call. */
         public static LogState of(PartitionLog log) {
             return new LogState(log.flushMode(), log.lastEpoch(), log.logEndOffset());
         }
     }
 
-    /** A directory that can be used, and the logs in it. One that is both recovered and damaged was repaired. */
+    /** A usable log directory and its logs. A log that is both recovered and damaged has been repaired. */
     public record Directory(
             DirectoryId id, Found found, Map<PartitionId, LogState> recovered, Set<PartitionId> damaged) {}
 
     private LostReplicas() {}
 
     /**
-     * True where the directory is not the one that the broker had when it was let in last: another one, or an old copy.
-     * The new registration must not be recorded in it before the loss is told. A process that dies in between would
-     * leave a directory that looks like the one that the broker had all the time.
+     * Returns true if the directory was replaced, or restored from an old copy, since the broker was last unfenced. The
+     * new broker epoch must not be recorded in it before the loss is reported, because a crash in between would hide
+     * the loss.
      */
     public static boolean isForgetful(ClusterImage image, BrokerId self, DirectoryId directory, Found found) {
         long lastUnfenced = image.broker(self)
@@ -68,7 +68,7 @@ public final class LostReplicas {
         return found.brokerEpoch() < lastUnfenced;
     }
 
-    /** The present partitions of these names: a directory that has lost its topic id may be one of them. */
+    /** Resolves names to current partitions, for partition directories that have lost their topic id. */
     public static Set<PartitionId> byName(ClusterImage image, Set<TopicPartition> names) {
         Set<PartitionId> found = new HashSet<>();
         for (TopicImage topic : image.hostedTopics()) {
@@ -81,7 +81,10 @@ public final class LostReplicas {
         return found;
     }
 
-    /** The partitions that had this name before they were sealed or restored. Files without an id cannot follow them. */
+    /**
+     * Returns the partitions that had this name before they were sealed or restored. Files without a topic id cannot
+     * follow such a rename.
+     */
     public static Stream<PartitionId> byFormerName(ClusterImage image, TopicPartition name) {
         return image.hostedTopics().stream()
                 .filter(topic -> !topic.name().equals(name.topic()))
@@ -91,8 +94,7 @@ public final class LostReplicas {
     }
 
     /**
-     * Whether others go on without this replica: another broker that is live holds every committed record. If not, a
-     * damaged replica is better than none.
+     * Returns true if another live broker has every committed record. If not, a damaged replica is better than none.
      */
     public static boolean canBeSpared(ClusterImage image, BrokerId self, PartitionId id) {
         return image.hostedPartition(id)
@@ -103,7 +105,7 @@ public final class LostReplicas {
                 .isPresent();
     }
 
-    /** Of replicas whose logs were found damaged since the start, those that an in-sync or eligible set counts on. */
+    /** Returns the replicas found damaged since startup that are still in sync or eligible. */
     public static List<LostReplica> ofDamaged(ClusterImage image, BrokerId self, Set<PartitionId> damaged) {
         List<LostReplica> lost = new ArrayList<>();
         for (PartitionId id : damaged) {
@@ -115,16 +117,16 @@ public final class LostReplicas {
     }
 
     /**
-     * The replicas of this broker that an in-sync or eligible set counts on, and that may lack records.
+     * Returns this broker's in-sync or eligible replicas that may lack records.
      *
-     * @param isComplete these are all directories that are configured: what was in another is gone for good
+     * @param isComplete the list has all configured directories, so a replica in any other is permanently lost
      */
     public static List<LostReplica> find(
             ClusterImage image, BrokerId self, List<Directory> directories, boolean isComplete) {
         List<LostReplica> lost = new ArrayList<>();
         for (TopicImage topic : image.hostedTopics()) {
             for (PartitionImage partition : topic.partitions()) {
-                // The next leader is chosen by reports, so one that is wrong by now is replaced.
+                // The next leader is chosen from the loss reports, so an outdated report must be replaced.
                 boolean hasReported = partition.lostMembers().stream()
                         .anyMatch(member -> member.broker().equals(self));
                 if (hasReported || isCountedOn(partition, self)) {
@@ -141,7 +143,10 @@ public final class LostReplicas {
         return lost;
     }
 
-    /** The directory that the metadata name; for a replica that has none yet that with a log of it, or else all. */
+    /**
+     * Returns the directory assigned in the metadata. For an unassigned replica, returns the directory that has its
+     * log, or else all directories.
+     */
     private static List<Directory> candidates(List<Directory> directories, DirectoryId named, PartitionId id) {
         if (named.isAssigned()) {
             return directories.stream()

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends what replicas propose to the controller. A proposal that gets lost is computed and sent again by its replica.
- * Safe for use by several threads.
+ * Sends partition leaders' ISR proposals and leadership transfer requests to the controller. If a proposal is lost, its
+ * replica computes and sends it again. Thread-safe.
  */
 public final class MetadataProposals implements ClusterProposals {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataProposals.class);

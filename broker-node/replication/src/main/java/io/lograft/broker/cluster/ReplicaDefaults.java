@@ -5,9 +5,9 @@ import io.lograft.broker.log.config.TierConfig;
 import io.lograft.broker.validation.ProduceRules;
 
 /**
- * The broker's settings, which hold where a replica's topic has none.
+ * The broker's default settings for replicas, which topics may override.
  *
- * @param brokerEpoch this process's registration
- * @param produce what batches from clients must be like
+ * @param brokerEpoch this process's broker epoch
+ * @param produce the validation rules for clients' batches
  */
 public record ReplicaDefaults(long brokerEpoch, LogConfig log, ProduceRules produce, TierConfig tier) {}

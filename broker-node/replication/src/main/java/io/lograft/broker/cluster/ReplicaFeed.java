@@ -19,9 +19,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Brings the replicas of this broker to what the metadata say, from the moment on at which the broker is let in for the
- * first time. A replica is told whenever what concerns it differs from what it was told last: its partition, its topic,
- * or the registrations of its peers.
+ * Applies metadata changes to this broker's replicas, starting when the broker is first unfenced. A replica is
+ * reconfigured whenever its partition, its topic or the registrations of its peers change.
  *
  * <p>Owned by: metadata loop.
  */
@@ -32,19 +31,19 @@ public final class ReplicaFeed implements ImageListener {
     private ReplicaDefaults defaults;
     private boolean isActive;
 
-    /** Feeds nothing before the broker is let in under the epoch that {@link #registered} tells. */
+    /** Creates a publisher that is idle until the broker is unfenced under the epoch passed to {@link #registered}. */
     public ReplicaFeed(BrokerId self, ReplicaKeeper host, ReplicaDefaults defaults) {
         this.self = self;
         this.host = host;
         this.defaults = defaults;
     }
 
-    /** This process has a new registration. */
+    /** Records this process's new broker epoch. */
     public void registered(long brokerEpoch) {
         defaults = new ReplicaDefaults(brokerEpoch, defaults.log(), defaults.produce(), defaults.tier());
     }
 
-    /** True once replicas may run: the broker has been let in. */
+    /** Returns true once the broker has been unfenced, so that replicas may run. */
     public boolean isActive() {
         return isActive;
     }
@@ -70,7 +69,7 @@ public final class ReplicaFeed implements ImageListener {
         }
     }
 
-    /** Notes the partitions that a record is about; false where it may concern any. */
+    /** Adds the partitions that a record affects to the set. Returns false if it may affect any partition. */
     private static boolean concerns(MetadataRecord record, ClusterImage now, Set<PartitionId> concerned) {
         return switch (record) {
             case MetadataRecord.PartitionRecord partition -> {

@@ -6,17 +6,21 @@ import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.util.Map;
 
-/** Runs the replicas of this broker, in its log directories. Called on the metadata loop; must not block. */
+/**
+ * Receives the replicas that the metadata assigns to this broker, and runs them in its log directories. Called on the
+ * metadata loop; must not block.
+ */
 public interface ReplicaKeeper {
 
-    /**
-     * The replica is to run like that, in the directory that the metadata name; where they name none, one is chosen.
-     */
+    /** Starts or reconfigures a replica in its assigned log directory. Chooses a directory if none is assigned. */
     void configure(ReplicaSpec spec, DirectoryId directory);
 
-    /** The metadata no longer have this replica here. */
+    /** Removes a replica that is no longer assigned to this broker. */
     void remove(PartitionId partition, TopicPartition name);
 
-    /** All replicas that the metadata have here, before the first is configured: any other is given away. */
+    /**
+     * Removes all local replicas except these, which are assigned to this broker. Called before the first replica is
+     * configured.
+     */
     void removeUnknown(Map<PartitionId, DirectoryId> known);
 }

@@ -10,14 +10,14 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
- * The broker that registers, and its voters.
+ * The configuration of a broker's session with the controller.
  *
- * @param incarnations gives the random id of each new registration
- * @param address where others reach this broker
- * @param listener where this process reaches its own gRPC port; asked for once that port is open
- * @param directories what to say of the log directories, whenever it registers
- * @param clusterId from the broker's directories; empty where they are new
- * @param voters where the controller is to be found
+ * @param incarnations supplies the random id of each new registration
+ * @param address the broker's advertised address
+ * @param listener supplies the local address of the gRPC port; called only once that port is open
+ * @param directories supplies the log directories for each registration
+ * @param clusterId read from the log directories; empty if they are new
+ * @param voters the voters to query for the controller
  */
 public record SessionConfig(
         BrokerId broker,
@@ -35,7 +35,7 @@ public record SessionConfig(
         }
     }
 
-    /** With directories that never fail, and a listener at the address that others use, too. */
+    /** Creates a configuration with a fixed list of usable directories, and a listener at the advertised address. */
     public SessionConfig(
             BrokerId broker,
             Supplier<UUID> incarnations,
@@ -71,15 +71,15 @@ public record SessionConfig(
     }
 
     /**
-     * The limits of the session.
+     * The timeouts and limits of the session.
      *
-     * @param heartbeatMs from one heartbeat to the next
-     * @param sessionTimeoutMs a controller that is silent for so long is given up
-     * @param requestTimeoutMs how long a command or a barrier may take, with all its retries
-     * @param lostMax so many lost replicas go into one command; the metadata log takes some 12,000
+     * @param heartbeatMs the heartbeat interval
+     * @param sessionTimeoutMs how long the controller may be silent before the stream is dropped
+     * @param requestTimeoutMs how long a command or a barrier may take, including retries
+     * @param lostMax the most lost replicas in one command; the metadata log accepts about 12,000
      */
     public record Limits(long heartbeatMs, long sessionTimeoutMs, long requestTimeoutMs, int lostMax) {
-        /** As in a broker without configuration. */
+        /** The broker's default limits. */
         public static final Limits STANDARD = new Limits(500, 3_000, 15_000, 8_000);
     }
 }

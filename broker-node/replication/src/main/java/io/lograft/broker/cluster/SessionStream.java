@@ -14,9 +14,10 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * One gRPC stream to a controller. A few messages are asked for at a time, each after one before it has been handled.
+ * The gRPC stream of a broker's session with the controller. It requests a fixed number of messages ahead, and one more
+ * for each that has been handled.
  *
- * <p>Owned by: metadata loop; events come on it.
+ * <p>Owned by: metadata loop, which also runs the callbacks.
  */
 final class SessionStream implements ClientResponseObserver<SessionRequest, SessionResponse> {
     private static final int MESSAGES_AHEAD = 32;
@@ -25,7 +26,7 @@ final class SessionStream implements ClientResponseObserver<SessionRequest, Sess
     interface Events {
         void received(SessionStream from, SessionResponse response);
 
-        /** Nothing comes after this. */
+        /** Called last, when the stream has ended. */
         void ended(SessionStream from, RemoteError reason);
     }
 
@@ -51,12 +52,12 @@ final class SessionStream implements ClientResponseObserver<SessionRequest, Sess
         started.disableAutoRequestWithInitial(MESSAGES_AHEAD);
     }
 
-    /** False while the stream has more to send than it should. */
+    /** Returns false while the stream's send buffer is full. */
     boolean isReady() {
         return call.isReady();
     }
 
-    /** True if messages have arrived that the loop has not come to yet. */
+    /** Returns true if received messages are waiting for the loop. */
     boolean hasWaiting() {
         return waitingCount.get() > 0;
     }

@@ -8,13 +8,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
- * Serves all who wait for a barrier at one moment with one call to the controller. A caller joins only a call that has
- * not begun, because an earlier one may miss changes that were committed before the caller asked.
+ * Combines concurrent metadata barriers into one call to the controller. A barrier waits until this broker has all
+ * committed metadata. A caller joins only a call that has not started, because an earlier one may miss changes
+ * committed before the caller's request.
  *
  * <p>Owned by: metadata loop; {@link #pass} may be called by any thread.
  */
 final class SharedBarrier {
-    /** The next call waits no longer for the one before, which may hang at a controller that was replaced since. */
+    /** The longest time that a call waits for the previous one, which may hang at a deposed controller. */
     static final long TURN_MS_MAX = 100;
 
     private final EventLoop loop;
@@ -24,7 +25,7 @@ final class SharedBarrier {
     /** The call that the next one waits for; null if there is none. */
     private CompletableFuture<Long> current;
 
-    /** {@code call}: begins one call to the controller, on the loop. */
+    /** Creates a batcher that runs {@code call} on the loop to start each call to the controller. */
     SharedBarrier(EventLoop loop, Supplier<CompletableFuture<Long>> call) {
         this.loop = loop;
         this.call = call;

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes every unclean election of a partition that this broker has a replica of loud: one warning, and at the broker
- * that was elected one more in the count. Owned by: metadata loop.
+ * Logs a warning for each unclean leader election of a partition with a replica on this broker. The elected broker also
+ * increments a metric. Owned by: metadata loop.
  */
 public final class UncleanElectionAlarm implements ImageListener {
     private static final Logger LOG = LoggerFactory.getLogger(UncleanElectionAlarm.class);
@@ -20,7 +20,7 @@ public final class UncleanElectionAlarm implements ImageListener {
     private final BrokerId self;
     private final BrokerMetrics metrics;
 
-    /** Watches what concerns one broker. */
+    /** Creates the alarm for the given broker. */
     public UncleanElectionAlarm(BrokerId self, BrokerMetrics metrics) {
         this.self = self;
         this.metrics = metrics;

@@ -1,10 +1,9 @@
 /**
- * The cluster as this broker sees it. {@link io.lograft.broker.cluster.BrokerSession} keeps the stream to the
- * controller, and the image that comes down it; {@link io.lograft.broker.cluster.ReplicaFeed} brings this
- * broker's replicas to what the image says, and {@link io.lograft.broker.cluster.MetadataProposals} takes what replicas
- * propose to the controller.
+ * The broker's side of its session with the controller. {@link io.lograft.broker.cluster.BrokerSession} maintains the
+ * stream and receives the metadata image. {@link io.lograft.broker.cluster.ReplicaFeed} applies the image to the local
+ * replicas, and {@link io.lograft.broker.cluster.MetadataProposals} sends their proposals to the controller.
  *
- * <p>Everything belongs to one event loop, the metadata loop; network callbacks only hand over to it. Listeners are
- * called on it and must not block. The image itself is immutable and may be read by any thread.
+ * <p>All state belongs to the metadata loop; network callbacks only post tasks to it. Listeners are called on that loop
+ * and must not block. The image is immutable and may be read by any thread.
  */
 package io.lograft.broker.cluster;

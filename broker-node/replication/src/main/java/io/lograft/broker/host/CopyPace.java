@@ -4,7 +4,10 @@ import io.lograft.broker.log.move.ReplicaCopy;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Keeps a copy to so many bytes a second, and ends it when the broker stops. Used by one thread. */
+/**
+ * Limits the byte rate at which a replica is copied to another log directory, and aborts the copy when the broker
+ * stops. Used by one thread.
+ */
 final class CopyPace implements ReplicaCopy.Pace {
     private static final long NS_PER_SECOND = 1_000_000_000L;
 
@@ -22,7 +25,7 @@ final class CopyPace implements ReplicaCopy.Pace {
         this.startNs = System.nanoTime();
     }
 
-    /** The replica waits for the rest, which is not held up. */
+    /** Removes the limit for the last part of the copy, during which the replica is stopped. */
     void hurry() {
         isHurrying = true;
     }

@@ -6,7 +6,7 @@ import io.lograft.metadata.command.CommandReply;
 import io.lograft.model.TopicPartition;
 import java.util.Optional;
 
-/** How far one move is. Written by the thread that moves, read by any. */
+/** The progress of one replica's move between log directories. Written by the move's thread, read by any. */
 final class CopyProgress {
     private final TopicPartition partition;
     private final String from;

@@ -12,10 +12,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.Collectors;
 
-/** The administrators' operations on the log directories. Safe for use by several threads. */
+/** Serves admin requests that describe this broker's log directories or move replicas between them. Thread-safe. */
 public record DirectoryAdmin(LogStorages storages, DirectoryHosts hosts, DirectoryMoves replicaMoves)
         implements DirectoryOperations {
-    /** A disk with an older operation is not asked for its free space, as the answer might never come. */
+    /**
+     * If a disk operation has been running for this long, the free space is not queried, because that might hang too.
+     */
     private static final long OPERATION_MS_MAX = 1_000;
 
     @Override
@@ -36,7 +38,7 @@ public record DirectoryAdmin(LogStorages storages, DirectoryHosts hosts, Directo
                         nothing -> asked.stream().map(CompletableFuture::join).toList());
     }
 
-    /** On the directory's own thread, so that a hanging disk delays no other answer. */
+    /** Describes a directory on its storage thread, so that a hanging disk does not block the others. */
     private static CompletableFuture<Directory> asked(DirectoryHosts.Host host) {
         if (host.storage().timing().oldestMs() >= OPERATION_MS_MAX) {
             return CompletableFuture.completedFuture(online(host, -1, -1, 0));
@@ -67,7 +69,7 @@ public record DirectoryAdmin(LogStorages storages, DirectoryHosts hosts, Directo
             totalBytes = host.storage().directory().totalBytes();
             reservedBytes = host.storage().directory().reservedBytes();
         } catch (IOException unknown) {
-            // Said by -1; whether the directory can be used is not decided by this.
+            // Reported as -1. This failure does not take the directory offline.
             usableBytes = -1;
         }
         return online(host, usableBytes, totalBytes, reservedBytes);

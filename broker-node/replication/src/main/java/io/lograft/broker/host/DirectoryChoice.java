@@ -6,18 +6,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where a new replica goes: to the directory that will have the fewest bytes of replicas, of equals to that with the
- * fewest replicas. A replica that has not got its records yet counts as large as those of this broker are on average;
- * else all that come at once, as when another broker is taken out, would go to one directory.
+ * Chooses the log directory for a new replica: the one with the fewest expected bytes, then with the fewest replicas. A
+ * replica that is still catching up counts with at least the broker's average replica size. Otherwise all replicas that
+ * arrive together, as in a decommission, would go to one directory.
  */
 final class DirectoryChoice {
     /**
-     * A directory that can be used.
+     * A usable log directory.
      *
-     * @param fullBytes of the replicas that have all their records
-     * @param fullCount of them
-     * @param fillingBytes of each of the others that are in it
-     * @param plannedCount of those that are about to be made in it
+     * @param fullBytes the total size of its replicas that have caught up
+     * @param fullCount the number of those replicas
+     * @param fillingBytes the size of each replica that is still catching up
+     * @param plannedCount the number of replicas about to be created in it
      */
     record Candidate(
             DirectoryId id,
@@ -27,7 +27,7 @@ final class DirectoryChoice {
             int plannedCount,
             boolean takesMore) {
 
-        /** With so many more. */
+        /** Returns a copy with {@code count} more planned replicas. */
         Candidate withPlanned(int count) {
             return new Candidate(id, fullBytes, fullCount, fillingBytes, plannedCount + count, takesMore);
         }
@@ -46,7 +46,10 @@ final class DirectoryChoice {
 
     private DirectoryChoice() {}
 
-    /** The emptiest that is healthy and has room; where none is, the emptiest. Empty where there is none. */
+    /**
+     * Returns the emptiest directory, preferring those that are healthy and not full. Returns empty if there are no
+     * candidates.
+     */
     static Optional<DirectoryId> of(List<Candidate> candidates) {
         long average = averageBytes(candidates);
         Comparator<Candidate> emptiest = Comparator.<Candidate>comparingLong(one -> one.expectedBytes(average))

@@ -20,8 +20,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Has the metadata name a directory for new replicas. Replicas that come together, such as those of a topic, share one
- * look at the directories and one command; {@link DirectoryChoice} picks. Owned by: metadata loop.
+ * Chooses log directories for new replicas with {@link DirectoryChoice}, and submits the assignments to the controller.
+ * Replicas that arrive together, such as those of one topic, share one measurement and one command. Owned by: metadata
+ * loop.
  */
 final class DirectoryChooser {
     private static final long RETRY_MS = 1_000;
@@ -34,7 +35,7 @@ final class DirectoryChooser {
     private final BiConsumer<TopicPartition, LifeEvent> lives;
     private Map<PartitionId, TopicPartition> waiting = new LinkedHashMap<>();
 
-    /** {@code planned} gives the replicas that are about to be made. */
+    /** Creates a chooser. {@code planned} supplies the replicas that are about to be created. */
     DirectoryChooser(
             ControllerLink controller,
             DirectoryRequests requests,
@@ -61,7 +62,7 @@ final class DirectoryChooser {
     private void chooseAll() {
         Map<PartitionId, TopicPartition> names = waiting;
         waiting = new LinkedHashMap<>();
-        // To name a directory for a replica that has got one meanwhile would move it.
+        // Assigning a directory to a replica that has been given one meanwhile would move it.
         names.keySet().removeIf(id -> !requests.assigned(id).equals(Optional.of(DirectoryId.UNASSIGNED)));
         Map<DirectoryId, DirectoryChoice.Candidate> candidates = new LinkedHashMap<>();
         hosts.usable().forEach(host -> candidates.put(host.id(), measure(host)));
@@ -94,7 +95,7 @@ final class DirectoryChooser {
         candidates.computeIfPresent(place.directory(), (same, candidate) -> candidate.withPlanned(1));
     }
 
-    /** A replica in the in-sync set has got its records; the others are still filling. */
+    /** Measures a directory's replicas. Those outside the ISR count as still catching up. */
     private DirectoryChoice.Candidate measure(DirectoryHosts.Host host) {
         BrokerId self = controller.registration().id();
         Map<Boolean, List<Long>> sizes = host.replicas().replicas().stream()

@@ -24,12 +24,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The opened log directories of the broker. One that fails takes its own replicas offline; the last one that fails ends
- * the broker. Safe for use by several threads once all are added.
+ * Holds the broker's open log directories with their replicas, and handles their failures. A failed directory takes its
+ * replicas offline; if it was the last, the broker exits. Thread-safe once all directories are added.
  */
 public final class DirectoryHosts {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryHosts.class);
-    /** A broker that has to end waits so long for the mark of the failure, as the disk may hang. */
+    /** How long an exiting broker waits for the failure marker to be written, since the disk may hang. */
     private static final long MARK_MS_MAX = 2_000;
 
     /** A directory with its replicas. */
@@ -51,25 +51,25 @@ public final class DirectoryHosts {
     private final Map<DirectoryId, Host> hosts = new LinkedHashMap<>();
     private final Map<DirectoryId, Runnable> checkpoints = new LinkedHashMap<>();
 
-    /** Has no directory yet. */
+    /** Creates an empty registry. */
     public DirectoryHosts(EventLoop loop, LogStorages storages, Consumer<Throwable> fatal) {
         this.loop = loop;
         this.storages = storages;
         this.fatal = fatal;
     }
 
-    /** Adds a directory; before anything else. */
+    /** Adds a directory. Must be called before any other method. */
     public void add(Host host) {
         hosts.put(host.id(), host);
         checkpoints.put(host.id(), new SingleFlight(() -> host.replicas().checkpoint()));
     }
 
-    /** Failed directories too. */
+    /** Returns all opened directories, including those that have failed. */
     Collection<Host> all() {
         return hosts.values();
     }
 
-    /** Empty for a directory that could not be opened. */
+    /** Returns the directory with this id, or empty if it could not be opened. */
     Optional<Host> find(DirectoryId id) {
         return Optional.ofNullable(hosts.get(id));
     }
@@ -94,12 +94,12 @@ public final class DirectoryHosts {
         return usable().stream().filter(host -> host.diskBudget().isShort()).toList();
     }
 
-    /** Keeps so many bytes of each disk from being taken by records. */
+    /** Reserves this many bytes on each disk, which records may not use. */
     public void withhold(long bytes) {
         hosts.values().forEach(host -> host.diskBudget().withhold(bytes));
     }
 
-    /** The replicas that this broker cannot vouch for after its start. */
+    /** Returns the replicas that may lack records after this broker's startup. */
     public List<LostReplica> losses(ClusterImage image, BrokerId self, Map<DirectoryId, FoundLogs> found) {
         List<LostReplicas.Directory> directories = usable().stream()
                 .map(host -> found.get(host.id()).inventory(host.storage(), image))
@@ -129,7 +129,7 @@ public final class DirectoryHosts {
         usable().forEach(host -> checkpoints.get(host.id()).run());
     }
 
-    /** Takes a directory out of use until the next start. */
+    /** Takes a directory offline until the broker restarts. */
     void fail(DirectoryId id, String what, IOException cause) {
         if (cause instanceof ReplicaHost.ClosedException || !storages.fail(id)) {
             return;

@@ -24,8 +24,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 
 /**
- * Takes an operator's requests to move replicas between this broker's log directories, and runs one {@link ReplicaMove}
- * at a time. Owned by: metadata loop, but for methods that say "any thread".
+ * Queues requests to move replicas between this broker's log directories, and runs one {@link ReplicaMove} at a time.
+ * Owned by: metadata loop, except for methods marked "any thread".
  */
 public final class DirectoryMoves implements AutoCloseable {
     private static final int WAITING_MAX = 1_000;
@@ -40,7 +40,7 @@ public final class DirectoryMoves implements AutoCloseable {
     private final Deque<CopyProgress> over = new ArrayDeque<>();
     private volatile List<CopyProgress> view = List.of();
 
-    /** Moves nothing yet. */
+    /** Creates an idle scheduler. */
     public DirectoryMoves(
             ControllerLink controller,
             EventLoop loop,
@@ -54,7 +54,7 @@ public final class DirectoryMoves implements AutoCloseable {
         this.means = new ReplicaMove.Means(controller, loop, replicas, thread, bytesPerSecond, stopped);
     }
 
-    /** The moves under way and the last ones. Any thread. */
+    /** Returns the pending and recently finished moves. Any thread. */
     public List<DirectoryOperations.Move> list() {
         return view.stream().map(CopyProgress::now).toList();
     }
@@ -65,7 +65,7 @@ public final class DirectoryMoves implements AutoCloseable {
         view = List.copyOf(all);
     }
 
-    /** Begins a move, or says why not. Any thread. */
+    /** Queues a move, or replies with the reason for refusing it. Any thread. */
     public CompletableFuture<CommandReply> move(TopicPartition name, String directory) {
         CompletableFuture<CommandReply> answer = new CompletableFuture<>();
         loop.execute(() -> answer.complete(begin(name, directory)));
@@ -140,7 +140,7 @@ public final class DirectoryMoves implements AutoCloseable {
         return CommandReply.OK;
     }
 
-    /** A client that has missed the answer asks again while its move runs, or after it. */
+    /** Returns true if this is a client's retry of a move that is pending or has just finished. */
     private boolean isRepeated(Move move) {
         Move running = current.get(move.id());
         if (running != null) {
@@ -171,7 +171,7 @@ public final class DirectoryMoves implements AutoCloseable {
         }
     }
 
-    /** Gives up the move that is under way; whatever it has reached, the next start goes on from that. */
+    /** Aborts the running move. The next startup recovers from whichever step it had reached. */
     @Override
     public void close() {
         stopped.countDown();

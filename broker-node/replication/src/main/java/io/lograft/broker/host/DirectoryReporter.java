@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Tells the controller which of this broker's log directories have failed and which are full, whenever the metadata say
- * something else. Looks at that a few times a second, so that nothing that is lost on the way is lost for long.
+ * Reports this broker's failed and full log directories to the controller whenever the metadata differs. It checks
+ * several times a second, so a lost report is soon repeated.
  *
  * <p>Owned by: metadata loop.
  */
@@ -33,7 +33,7 @@ public final class DirectoryReporter {
     private final FullDirectories full;
     private boolean isAsking;
 
-    /** Reports from now on. */
+    /** Creates a reporter and schedules its periodic check. */
     public DirectoryReporter(BrokerSession session, EventLoop loop, DirectoryHosts hosts) {
         this.self = session.registration().id();
         this.session = session;
@@ -64,7 +64,7 @@ public final class DirectoryReporter {
         if (!wanted.equals(known)) {
             isAsking = true;
             session.submit(new MetadataCommand.ReportDirectories(own.get().ref(), List.copyOf(gone), wanted.full()))
-                    // The next look finds the outcome in the metadata.
+                    // The next tick finds the outcome in the metadata.
                     .whenComplete((reply, failure) -> loop.execute(() -> isAsking = false));
         }
     }

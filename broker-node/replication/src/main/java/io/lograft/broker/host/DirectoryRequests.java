@@ -17,12 +17,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Asks the controller to name replicas' directories, and remembers the requests that may still be carried out. While there
- * is one for a replica, no other directory may be asked for: the late request would take the replica away from its
- * records. Owned by: metadata loop.
+ * Sends assignments of replicas to log directories to the controller, and tracks those that may still be applied. While
+ * one is pending, no other directory may be requested for that replica: the late request would separate the replica
+ * from its records. Owned by: metadata loop.
  */
 final class DirectoryRequests {
-    /** A request without an answer counts for so long, many times its deadline. */
+    /** How long a request with an unknown outcome stays pending. This is many times its timeout. */
     static final long UNANSWERED_MS = 300_000;
 
     private final ControllerLink controller;
@@ -34,12 +34,12 @@ final class DirectoryRequests {
         this.loop = loop;
     }
 
-    /** The only directory that may be asked for now; empty where any may. */
+    /** Returns the directory of the pending request, if any. No other directory may be requested meanwhile. */
     Optional<DirectoryId> pending(PartitionId id) {
         return Optional.ofNullable(open.get(id)).map(List::getLast);
     }
 
-    /** The directory that the metadata name; empty where this broker has no such replica. */
+    /** Returns the directory assigned in the metadata, or empty if this broker has no such replica. */
     Optional<DirectoryId> assigned(PartitionId id) {
         return controller
                 .image()
@@ -53,7 +53,7 @@ final class DirectoryRequests {
         return new MetadataCommand.AssignDirectories(controller.registration(), assignments);
     }
 
-    /** The assignments have to fit one command. The reply comes on the loop. */
+    /** Submits assignments, which must fit into one command. The callback runs on the loop. */
     void submit(List<DirectoryAssignment> assignments, Consumer<CommandReply> replied) {
         assignments.forEach(each -> open.computeIfAbsent(each.partition(), first -> new ArrayList<>())
                 .add(each.directory()));

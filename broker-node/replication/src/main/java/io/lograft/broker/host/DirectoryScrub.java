@@ -33,8 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The shell of {@link ScrubCore}: executes its steps one at a time, pauses between them, and stores its progress. Owned
- * by: the directory's scrub thread, but for the public methods.
+ * Runs the scrub of one log directory, which verifies replicas in the background and repairs damage. As the shell of
+ * {@link ScrubCore}, it executes one step at a time, pauses between steps, and stores the progress. Owned by: the
+ * directory's scrub thread, except for the public methods.
  */
 public final class DirectoryScrub {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryScrub.class);
@@ -50,7 +51,7 @@ public final class DirectoryScrub {
     private final AtomicLong verifiedBytes = new AtomicLong();
     private final AtomicLong findings = new AtomicLong();
     private final AtomicLong patches = new AtomicLong();
-    /** Where readers have met damage. The core learns of it between two steps. */
+    /** The offsets at which readers have found damage. They are passed to the core between steps. */
     private final Map<PartitionId, Long> suspects = new TreeMap<>();
 
     private volatile ScrubProgress progress = ScrubProgress.NONE;
@@ -73,7 +74,7 @@ public final class DirectoryScrub {
         this.clock = broker.loop().clock();
     }
 
-    /** Any thread. */
+    /** Loads the stored progress and starts the scrub. Any thread. */
     void start() {
         thread.execute(() -> {
             stored = read();
@@ -88,12 +89,12 @@ public final class DirectoryScrub {
         });
     }
 
-    /** Any thread. */
+    /** Stops the scrub before its next step. Any thread. */
     void stop() {
         isStopped = true;
     }
 
-    /** A reader waits at damage at this offset, so the present pause ends. Any thread. */
+    /** Reports damage that blocks a reader at this offset, and ends the current pause. Any thread. */
     void suspect(PartitionId id, long offset) {
         onThread(() -> {
             suspects.put(id, offset);
@@ -121,7 +122,7 @@ public final class DirectoryScrub {
         }
     }
 
-    /** Any thread. */
+    /** Returns true unless the scrub is stopped or its directory has failed. Any thread. */
     boolean isRunning() {
         return !isStopped && broker.hosts().usable().contains(host);
     }
@@ -174,7 +175,10 @@ public final class DirectoryScrub {
         return core.next(clock.nowMs(), clock.wallMs());
     }
 
-    /** Brokers of older versions cannot help with a repair. Any thread. */
+    /**
+     * Returns true if this broker is live and the metadata version supports repairs, which older brokers cannot serve.
+     * Any thread.
+     */
     boolean isAllowed() {
         ClusterImage image = broker.controller().image();
         return image.supports(Feature.SCRUB)
@@ -189,7 +193,7 @@ public final class DirectoryScrub {
 
     // ---- steps
 
-    /** Returns the damage at this very offset. */
+    /** Verifies batches from this offset. Returns the damage only if it is at exactly that offset. */
     private Optional<IOException> verify(PartitionRuntime replica, long offset) {
         try {
             VerifiedRun run = replica.log().verify(offset, ReplicaVerifier.STEP_BYTES);
@@ -333,12 +337,12 @@ public final class DirectoryScrub {
         return verifiedBytes.get();
     }
 
-    /** How many damaged places this process has found. */
+    /** Returns the number of damaged ranges that this process has found. */
     public long findings() {
         return findings.get();
     }
 
-    /** How many damaged places this process has overwritten. */
+    /** Returns the number of damaged ranges that this process has overwritten. */
     public long patches() {
         return patches.get();
     }

@@ -12,17 +12,20 @@ public interface Disk {
     /** Times the operations of the store that {@link #open} has returned. */
     DiskTimer timer();
 
-    /** Changes with each start of the machine; empty where the platform does not tell. */
+    /** Returns an id that changes with each reboot, or an empty string if the platform has none. */
     String bootId() throws IOException;
 
-    /** Changes when the file system loses its page cache without a reboot; empty where the platform does not tell. */
+    /**
+     * Returns an id that changes when the file system loses its page cache without a reboot, or an empty string if the
+     * platform has none.
+     */
     default String mountId() throws IOException {
         return "";
     }
 
-    /** The id of a directory that has never been used. */
+    /** Generates the id for a directory that has never been used. */
     DirectoryId newId();
 
-    /** Gives a regular file a second name, which takes no room; does nothing where that name exists. */
+    /** Creates a hard link to a regular file. Does nothing if the link's name exists. */
     void link(String file, String secondName) throws IOException;
 }

@@ -10,15 +10,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /**
- * Tells the controller of failed directories before the broker asks to be let in, until it has accepted that. A directory
- * that has not recorded the registration would else pass for an old copy at the next start.
+ * Reports failed log directories to the controller before the broker requests unfencing, and retries until that is
+ * accepted. Otherwise a directory that has not recorded the new broker epoch would be mistaken for an old copy at the
+ * next startup.
  *
- * @param brokerEpoch of the broker's last registration
+ * @param brokerEpoch supplies the epoch of the broker's last registration
  */
 record FailureReport(EventLoop loop, CommandSubmitter controller, LongSupplier brokerEpoch) {
     static final long AGAIN_MS = 250;
 
-    /** Completes once the metadata know, or the registration is outdated. Any thread. */
+    /** Sends the report, and completes once it is in the metadata or the registration is outdated. Any thread. */
     CompletableFuture<Void> send(BrokerRef registration, List<DirectoryId> failed) {
         CompletableFuture<Void> known = new CompletableFuture<>();
         send(registration, failed, known);

@@ -7,7 +7,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Work on files whose failure is an outcome. Any other exception is a broken invariant, and ends the process. */
+/**
+ * A file operation that runs on an executor and may fail with an {@code IOException}. Any other exception is a broken
+ * invariant, and ends the process.
+ */
 @FunctionalInterface
 interface FileWork<T> {
     T run() throws IOException;
@@ -50,7 +53,7 @@ interface FileWork<T> {
         }));
     }
 
-    /** The same for an outcome that cannot be a failure. */
+    /** Runs a callback on the given thread after a future that is not expected to fail. */
     static void then(CompletableFuture<?> outcome, Executor thread, Runnable done) {
         then(outcome, thread, result -> done.run(), failed -> {
             throw new UncheckedIOException(failed);

@@ -25,10 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files that a start found in one log directory.
+ * The logs and other partition files found in one log directory at startup.
  *
- * @param logs opened and recovered
- * @param files all names that are taken, those of the logs too
+ * @param logs the logs that were opened and recovered
+ * @param files the state of every partition directory, including those of the recovered logs
  */
 public record FoundLogs(Map<PartitionId, PartitionLog> logs, Map<TopicPartition, IdleFiles> files) {
     private static final Logger LOG = LoggerFactory.getLogger(FoundLogs.class);
@@ -87,7 +87,10 @@ public record FoundLogs(Map<PartitionId, PartitionLog> logs, Map<TopicPartition,
                 .toList();
     }
 
-    /** Files without a topic id count as a damaged replica of the topic that has their name today. */
+    /**
+     * Summarizes the directory for the search for lost replicas. Files without a topic id count as a damaged replica of
+     * the topic that now has their name.
+     */
     LostReplicas.Directory inventory(LogStorage storage, ClusterImage image) {
         Map<PartitionId, LostReplicas.LogState> states = new HashMap<>();
         logs.forEach((id, log) -> states.put(id, LostReplicas.LogState.of(log)));

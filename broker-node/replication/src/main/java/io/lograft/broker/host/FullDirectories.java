@@ -8,13 +8,13 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Which directories count as full: at once where there is no room, and until there has been room for a while. So a disk
- * at the edge does not move leaderships to and fro. Owned by: metadata loop.
+ * Tracks which log directories are full. A directory stays full until it has had free space for some time, so that a
+ * nearly full disk does not move leaderships back and forth. Owned by: metadata loop.
  */
 final class FullDirectories {
     private final Supplier<Set<DirectoryId>> withoutRoom;
     private final long roomMsMin;
-    /** When they had no room last. */
+    /** The time at which each directory was last full. */
     private final Map<DirectoryId, Long> lastFullMs = new HashMap<>();
 
     FullDirectories(Supplier<Set<DirectoryId>> withoutRoom, long roomMsMin) {

@@ -36,7 +36,7 @@ final class HostCheckpoints {
     private boolean isCheckpointWaiting;
 
     /**
-     * Does nothing yet.
+     * Creates an idle writer.
      *
      * @param own the replicas of the directory; read by any thread
      */
@@ -47,12 +47,15 @@ final class HostCheckpoints {
         this.own = own;
     }
 
-    /** Asks all replicas, and writes. Any thread. */
+    /** Collects and writes the checkpoints of all replicas. Any thread. */
     CompletableFuture<Void> write() {
         return write(own.values());
     }
 
-    /** The log start of a replica moved: it is written soon, together with those that move meanwhile. Any thread. */
+    /**
+     * Schedules a checkpoint for a replica whose log start has moved, batched with others that move meanwhile. Any
+     * thread.
+     */
     void recordSoon(PartitionId partition) {
         if (moved.add(partition)) {
             storage.execute(() -> {
@@ -74,9 +77,7 @@ final class HostCheckpoints {
         return done;
     }
 
-    /**
-     * One after the other: a replica that is asked later says more, and must not be overwritten by what it said before.
-     */
+    /** Starts the next write unless one is running, so that an older checkpoint never overwrites a newer one. */
     private void writeNext() {
         Runnable next = isWriting ? null : waiting.poll();
         if (next != null) {
@@ -102,7 +103,7 @@ final class HostCheckpoints {
 
     private void written(
             Map<PartitionRuntime, CompletableFuture<LogDirectory.Checkpoint>> asked, CompletableFuture<Void> done) {
-        // A replica that left meanwhile may have left its name to another topic's.
+        // If a replica was removed meanwhile, another topic's replica may now have its name.
         asked.keySet()
                 .removeIf(runtime ->
                         own.get(runtime.id()) != runtime || asked.get(runtime).join() == null);
@@ -117,7 +118,7 @@ final class HostCheckpoints {
             if (!(failed instanceof DiskFullException || DiskFault.isLackOfDescriptors(failed))) {
                 ports.failures().failed("checkpoints", failed);
             } else if (!isCheckpointWaiting) {
-                // The old ones only make the next recovery longer.
+                // Stale checkpoints only make the next recovery longer.
                 isCheckpointWaiting = true;
                 LOG.warn("checkpoints cannot be written for now: {}", DiskFault.inWords(failed));
             }

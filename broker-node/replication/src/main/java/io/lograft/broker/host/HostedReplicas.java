@@ -41,9 +41,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The shell of {@link ReplicaLife}: keeps one for each partition name on this broker, has the log directories execute
- * its effects, and brings their outcomes back as events. Owned by: metadata loop, but for methods that say "any
- * thread".
+ * Runs the lifecycles of all replicas on this broker. It keeps one {@link ReplicaLife} for each partition name,
+ * executes the effects in the log directories, and feeds the outcomes back as events. Owned by: metadata loop, except
+ * for methods marked "any thread".
  */
 public final class HostedReplicas implements ReplicaKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(HostedReplicas.class);
@@ -160,12 +160,12 @@ public final class HostedReplicas implements ReplicaKeeper {
         boolean offer(DirectoryId directory, PartitionId id, long offset);
     }
 
-    /** To be called before the first replica runs. */
+    /** Sets the handler for damage that readers find. Must be called before the first replica runs. */
     public void repairBy(Repairs scrubs) {
         repairs = scrubs;
     }
 
-    /** Takes the failures that the replicas of a directory meet. Any thread. */
+    /** Returns the handler for storage failures of the replicas in a directory. Any thread. */
     public Ports.StorageFailures failuresOf(DirectoryId directory) {
         return new Ports.StorageFailures() {
             @Override
@@ -204,7 +204,10 @@ public final class HostedReplicas implements ReplicaKeeper {
         take(List.of(new Renames.Step(name, event)));
     }
 
-    /** Also takes the steps that follow. An effect may be answered at once, and its life is not at rest then. */
+    /**
+     * Runs these steps and all that follow from them. Steps are queued, because an effect may complete at once, while
+     * its lifecycle is still handling an event.
+     */
     private void take(List<Renames.Step> steps) {
         dueSteps.addAll(steps);
         if (isTakingSteps) {
@@ -353,7 +356,10 @@ public final class HostedReplicas implements ReplicaKeeper {
         }
     }
 
-    /** Files in a failed directory keep their name until the next start, and their replica is offline under the new one. */
+    /**
+     * Handles a failed rename. Files in a failed directory keep their name until the next startup, and their replica is
+     * offline under the new name.
+     */
     private void renameFailed(TopicPartition name, LifeEffect.Rename rename, IOException failed) {
         boolean isOfDirectory = !(failed instanceof DiskFullException || Ports.StorageFailures.isOfOneReplica(failed));
         if (isOfDirectory && failDirectory(name, rename.place(), failed)) {
@@ -368,25 +374,26 @@ public final class HostedReplicas implements ReplicaKeeper {
         }
     }
 
-    /** Returns true if the directory is out of use afterwards. */
+    /** Fails a directory, and returns true if it is offline afterwards. */
     private boolean failDirectory(TopicPartition name, Place place, IOException failed) {
         hosts.fail(place.directory(), name.toString(), failed);
         return hosts.usable().stream().noneMatch(host -> host.id().equals(place.directory()));
     }
 
-    /** Files in a failed directory are not tried again; the next start finds them. */
+    /** Handles a failed deletion. It is not retried in a failed directory, where the next startup finds the files. */
     private void deleteFailed(TopicPartition name, Place place, IOException failed) {
         if (DiskFault.of(failed) == DiskFault.FILE) {
             on(name, new LifeEvent.DeleteFailed(place.directory(), DiskFault.inWords(failed)));
             return;
         }
         if (failDirectory(name, place, failed)) {
-            // As with a directory that could not be opened, its files keep no replica from beginning elsewhere.
+            // As with a directory that could not be opened, its files must not block the replica from starting
+            // elsewhere.
             on(name, new LifeEvent.Deleted(place.directory()));
         }
     }
 
-    // ---- all lives
+    // ---- all lifecycles
 
     /** The replicas that are in one of these states. */
     public List<Place> placesIn(State first, State... more) {
@@ -406,7 +413,10 @@ public final class HostedReplicas implements ReplicaKeeper {
         return Optional.ofNullable(lives.get(name)).map(Hosted::life);
     }
 
-    /** Names full disks and replicas that need an operator; empty where all is well. Any thread. */
+    /**
+     * Describes the full disks and the replicas that need an operator. Returns an empty string if there are none. Any
+     * thread.
+     */
     public String note() {
         Stream<String> failed = hosts.usable().stream()
                 .flatMap(host -> host.replicas().replicas().stream())

@@ -4,7 +4,10 @@ import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.DiskFullException;
 import java.io.IOException;
 
-/** The last log directory of this broker has failed, so the process ends. Says what to do before the next start. */
+/**
+ * Signals that the broker's last usable log directory has failed, so the process must exit. The message explains what
+ * to do before restarting.
+ */
 public final class LastDirectoryException extends IOException {
     private static final long serialVersionUID = 1L;
 

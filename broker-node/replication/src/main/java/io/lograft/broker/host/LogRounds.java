@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does the same to each of many logs, several at a time, and tells about once a second how far it is. For one round; to
- * be used by several threads.
+ * Runs one task, such as opening or closing, on many logs in parallel, and logs the progress about once a second. An
+ * instance serves one round. Thread-safe.
  */
 final class LogRounds {
     private static final Logger LOG = LoggerFactory.getLogger(LogRounds.class);
@@ -25,7 +25,7 @@ final class LogRounds {
     }
 
     /**
-     * The threads of a round, and its words in the log.
+     * The threads of a round, and the words for its progress messages.
      *
      * @param verb as in "opened 3 of 10 partitions"
      * @param where the log directory
@@ -44,7 +44,7 @@ final class LogRounds {
         this.count = count;
     }
 
-    /** Completes once all are done, whatever becomes of them; with the first failure, where there is one. */
+    /** Runs the task on every log. Completes when all tasks have ended, with the first failure if there was one. */
     static <T> CompletableFuture<Void> run(Round round, Collection<T> logs, Work<T> work) {
         LogRounds rounds = new LogRounds(round, logs.size());
         if (logs.isEmpty()) {
@@ -64,7 +64,7 @@ final class LogRounds {
             isReturned = true;
         } finally {
             if (!isReturned) {
-                // The fatal handler gets the cause; who waits for the round must not wait for ever.
+                // The fatal handler gets the cause. The round must still complete, or its caller would wait forever.
                 failure.compareAndSet(null, new IOException(log + " ended the round"));
             }
             ended();

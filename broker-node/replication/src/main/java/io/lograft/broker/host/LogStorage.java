@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * One log directory of the broker, locked, and what was found in it. Used by one thread at a time: by that which starts
- * the broker, then by the storage thread.
+ * A log directory that this broker has locked, with its identity and its state at startup. Used first by the startup
+ * thread, then by the storage thread.
  */
 public final class LogStorage implements AutoCloseable {
 
@@ -69,12 +69,12 @@ public final class LogStorage implements AutoCloseable {
         return directory;
     }
 
-    /** Random, written into the directory when it is first used. */
+    /** Returns the random id that is written into the directory on its first use. */
     public DirectoryId directoryId() {
         return directoryId;
     }
 
-    /** Empty for a directory that has never been used. */
+    /** Returns the cluster id, or an empty string if the directory has never been used. */
     String clusterId() {
         return clusterId;
     }
@@ -89,7 +89,7 @@ public final class LogStorage implements AutoCloseable {
                 new LogDirectory.Identity(cluster, directoryId.toString(), broker.value(), brokerEpoch));
     }
 
-    /** How the disk is doing now. Any thread; the disk cannot block it. */
+    /** Returns the disk's current operation timings. Never blocks on the disk. Any thread. */
     public DiskTimer.Reading timing() {
         return disk.timer().read();
     }
@@ -98,7 +98,7 @@ public final class LogStorage implements AutoCloseable {
         return disk;
     }
 
-    /** Records that the broker was let in under this registration: whatever the directory has lost is known. */
+    /** Records that the broker was unfenced under this epoch, so the directory's losses have been reported. */
     public void recordLetIn(String cluster, long brokerEpoch) throws IOException {
         boolean isRecorded = directory
                 .identity()

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All log directories of the broker. One that cannot be used at the start, or fails later, is offline until the next
- * start; the broker goes on with the others as long as there is one. Safe for use by several threads.
+ * Locks all of the broker's log directories, and tracks which are usable. A directory that fails at startup or later
+ * stays offline until the next restart. The broker continues as long as one is left. Thread-safe.
  */
 public final class LogStorages implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LogStorages.class);
@@ -88,24 +88,24 @@ public final class LogStorages implements AutoCloseable {
         }
     }
 
-    /** Those that could be opened, failed since or not. */
+    /** Returns the directories that were opened, including those that have failed since. */
     public List<LogStorage> opened() {
         return opened;
     }
 
-    /** Those that can be used now. */
+    /** Returns the directories that are open and have not failed. */
     public List<LogStorage> usable() {
         return opened.stream()
                 .filter(storage -> !failed.contains(storage.directoryId()))
                 .toList();
     }
 
-    /** The one with that id, if it can be used now. */
+    /** Returns true if the directory with this id is open and has not failed. */
     boolean isUsable(DirectoryId id) {
         return usable().stream().anyMatch(storage -> storage.directoryId().equals(id));
     }
 
-    /** True where all that are configured can be used. */
+    /** Returns true if all configured directories are usable. */
     public boolean isComplete() {
         return absent.isEmpty() && failed.isEmpty();
     }
@@ -115,7 +115,7 @@ public final class LogStorages implements AutoCloseable {
         return absent.size() + failed.size();
     }
 
-    /** Paths of those that could not be opened. */
+    /** Returns the paths of the directories that could not be opened. */
     List<String> absentPaths() {
         return absent.keySet().stream().map(Disk::toString).sorted().toList();
     }
@@ -141,12 +141,12 @@ public final class LogStorages implements AutoCloseable {
         return new HashSet<>(failed);
     }
 
-    /** A directory has failed; false where that was known. */
+    /** Marks a directory as failed. Returns false if it was marked already. */
     boolean fail(DirectoryId id) {
         return failed.add(id);
     }
 
-    /** Empty for a broker that has never been part of a cluster. */
+    /** Returns the cluster id, or an empty string if the broker has never joined a cluster. */
     public String clusterId() {
         return opened.stream()
                 .map(LogStorage::clusterId)

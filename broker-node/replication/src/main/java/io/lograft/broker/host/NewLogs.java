@@ -10,11 +10,11 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Makes the logs of new replicas, several at a time: each waits for the disk a few times, and a topic may have
- * thousands. Owned by: storage thread, which waits for a few logs at a time and does its other tasks in between.
+ * Creates the logs of new replicas in parallel, because each waits for the disk several times and a topic may have
+ * thousands. Owned by: storage thread, which waits for one batch of logs at a time and runs its other tasks in between.
  */
 final class NewLogs {
-    /** More would take the disk from the metadata quorum, and the cores from the broker's heartbeats. */
+    /** More threads would starve the metadata quorum of disk time, and the broker's heartbeats of CPU. */
     static final int THREADS = 8;
 
     private static final int AT_ONCE = 64;
@@ -30,10 +30,10 @@ final class NewLogs {
         this.helpers = helpers;
     }
 
-    /** Has the log made soon; the outcome comes on the storage thread. */
+    /** Queues the creation of a log. The callbacks run on the storage thread. */
     void make(FileWork<PartitionLog> making, Consumer<PartitionLog> made, Consumer<IOException> failed) {
         if (orders.isEmpty()) {
-            // Behind the tasks that wait by now, such as the other partitions of the topic.
+            // This runs after the tasks already queued, so that the topic's other partitions join the batch.
             storage.execute(this::makeSome);
         }
         orders.add(new Order(making, made, failed));

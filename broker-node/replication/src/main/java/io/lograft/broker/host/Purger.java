@@ -10,9 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes what was given away in a log directory ({@link DeletedTrees}), one purge at a time, on a thread of its own:
- * it takes long where there are many gigabytes, and neither the metadata's news nor the flushes of other replicas wait
- * for it. Owned by: storage thread.
+ * Removes the files of deleted logs ({@link DeletedTrees}) from a log directory, one purge at a time. It uses a
+ * separate thread, because removing many gigabytes must not delay metadata changes or flushes. Owned by: storage
+ * thread.
  */
 final class Purger {
     private static final Logger LOG = LoggerFactory.getLogger(Purger.class);
@@ -20,7 +20,7 @@ final class Purger {
     private final FileStore store;
     private final DeletedTrees deleted;
     private final Executor thread;
-    /** A purge waits for its turn; it sees all that is given away by then. */
+    /** Whether a purge is queued. It will cover everything marked for deletion before it starts. */
     private final AtomicBoolean isWaiting = new AtomicBoolean();
 
     private volatile boolean isEnded;
@@ -32,7 +32,7 @@ final class Purger {
         this.thread = thread;
     }
 
-    /** Something was given away. */
+    /** Schedules a purge, after a log has been marked for deletion. */
     void begin() {
         if (!isEnded && isWaiting.compareAndSet(false, true)) {
             thread.execute(this::purge);
@@ -47,7 +47,7 @@ final class Purger {
                 LOG.info("{}: the files of {} replicas that were deleted are gone", store, count);
             }
         } catch (IOException failed) {
-            // No replica depends on them. A disk that is broken fails its next flush, too.
+            // No replica depends on these files. A broken disk will also fail its next flush.
             LOG.error(
                     "{}: cannot remove the files of deleted replicas; retrying at the next deletion or" + " start: {}",
                     store,
@@ -55,7 +55,9 @@ final class Purger {
         }
     }
 
-    /** Ends with the file that is being deleted, if any, and completes then; the rest waits for the next start. */
+    /**
+     * Stops purging after the current file, and then completes. The remaining files are removed after the next startup.
+     */
     CompletableFuture<Void> end() {
         if (!isEnded) {
             isEnded = true;

@@ -46,8 +46,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens, closes and deletes the replicas of one log directory when it is told to; {@link ReplicaLife} decides when. The
- * methods may be called by any thread, and do their work on the directory's storage thread, in order.
+ * Opens, closes and deletes the replicas of one log directory, as {@link ReplicaLife} decides. The methods may be
+ * called by any thread, and do their work in order on the directory's storage thread.
  */
 public final class ReplicaHost {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaHost.class);
@@ -64,7 +64,7 @@ public final class ReplicaHost {
     /**
      * The settings of replicas.
      *
-     * @param recoveryThreads so many logs are opened or closed at a time, at a start and a stop
+     * @param recoveryThreads the number of logs opened in parallel at startup, or closed at shutdown
      */
     public record Settings(
             ReplicaSettings replica, int recoveryThreads, RetentionPace retention, JournalDriver.Use journal) {}
@@ -121,7 +121,7 @@ public final class ReplicaHost {
     private boolean hasUnflushedLog;
     private boolean isClosed;
 
-    /** Opens nothing yet. */
+    /** Creates a host. No log is opened before {@link #recover}. */
     public ReplicaHost(LogDirectory directory, Setup setup, PartitionRegistry registry, Ports ports) {
         this.directory = directory;
         this.setup = setup;
@@ -212,7 +212,7 @@ public final class ReplicaHost {
         TopicId topic = spec.id().topic();
         TopicPartition copyName = copies.has(name, topic) ? name : copyNames.getOrDefault(spec.id(), name);
         if (copies.has(copyName, topic)) {
-            // The metadata name this copy; a log beside it is older.
+            // The metadata points to this copy, so a log beside it is older.
             deleteNow(name, topic);
             directory.adoptCheckpointOfCopy(spec.id(), name);
             copies.promote(copyName, topic, name);
@@ -329,7 +329,7 @@ public final class ReplicaHost {
             awaitingRoom.forEach(Runnable::run);
             awaitingRoom.clear();
         } else {
-            // A damaged log would keep its successor from ever catching up with a leader that is sending records.
+            // Frees the space of damaged logs whose replacements could otherwise never catch up with the leader.
             setAsideLogs.drop(
                     id -> replica(id).filter(PartitionRuntime::isCopyingStalled).isPresent());
         }
@@ -380,7 +380,7 @@ public final class ReplicaHost {
         }
     }
 
-    /** The checkpoint of a complete copy has to be durable before the metadata name the copy. */
+    /** Writes the checkpoint of a complete copy. It must be durable before the metadata points to the copy. */
     CompletableFuture<Void> recordCopy(PartitionId id, TopicPartition name, LogDirectory.Checkpoint point) {
         return write(() -> {
             copyNames.put(id, name);
@@ -445,7 +445,7 @@ public final class ReplicaHost {
         return CompletableFuture.runAsync(task, storage);
     }
 
-    /** Fails with {@link ClosedException} where the directory must not be written to. */
+    /** Runs a write on the storage thread. Fails with {@link ClosedException} if the directory is closed. */
     CompletableFuture<Void> write(FileWork.Step step) {
         return FileWork.execute(storage, () -> {
             requireOpen();
@@ -467,9 +467,9 @@ public final class ReplicaHost {
         });
     }
 
-    // ---- the end
+    // ---- shutdown
 
-    /** The directory has failed: its replicas stop, and only the mark of that failure is still written. */
+    /** Stops the replicas of a failed directory. Only the failure marker is still written. */
     CompletableFuture<Void> abandon(IOException cause) {
         return FileWork.execute(storage, () -> {
             if (!DiskFault.isDenial(cause)) {
@@ -516,14 +516,14 @@ public final class ReplicaHost {
                 .thenCompose(stopped -> LogRounds.run(round("closed"), closings, FileWork.Step::run));
     }
 
-    /** Recovery may have found other ends of this log than were recorded. */
+    /** Closes a log without a running replica, and returns its checkpoint, which recovery may have changed. */
     private LogDirectory.Checkpoint closeIdle(PartitionLog log) throws IOException {
         long highWatermark = directory.checkpointedHighWatermark(log.name());
         log.closeCleanly();
         return new LogDirectory.Checkpoint(log.recoveryPoint(), highWatermark, log.logStartOffset());
     }
 
-    /** After {@link #closeLogs}: the next start trusts the logs without checking them. */
+    /** Marks a clean shutdown after {@link #closeLogs}, so that the next startup skips log recovery. */
     public CompletableFuture<Void> markClean() {
         return FileWork.execute(storage, () -> {
             if (!hasUnflushedLog) {

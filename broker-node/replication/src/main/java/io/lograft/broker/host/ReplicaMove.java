@@ -28,20 +28,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One move of a replica to another log directory of its broker.
+ * Moves one replica to another log directory of the same broker.
  *
  * <pre>
- * 1. copy, in rounds, while the replica goes on          crash: the copy is deleted at the next start
- * 2. end the replica, copy the rest, all to the disk     crash: the same; the complete copy is a spare one
- * 3. the metadata name the other directory               crash: what they name counts; both hold the same
- * 4. the copy becomes the replica, the old one is deleted
+ * 1. copy in rounds while the replica runs          crash: the copy is deleted at the next startup
+ * 2. stop the replica, copy the rest, and fsync     crash: likewise; the complete copy is redundant
+ * 3. assign the new directory in the metadata       crash: the metadata decides; both logs are equal
+ * 4. the copy becomes the replica, and the old log is deleted
  * </pre>
  *
- * From step 2 until the outcome of step 3 is known the replica stands still: if it went on in the old directory, and
- * the metadata named the new one, a crash would lose what came in between. The leader, if it is here, is another from
- * step 3 on.
+ * <p>The replica is stopped from step 2 until the outcome of step 3 is known. If it continued in the old directory
+ * while the metadata pointed to the new one, a crash would lose the records in between. If it is the leader, the
+ * leadership moves in step 3.
  *
- * <p>Owned by: metadata loop; files are copied on the thread of moves.
+ * <p>Owned by: metadata loop; files are copied on the move thread.
  */
 final class ReplicaMove {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaMove.class);
@@ -57,7 +57,7 @@ final class ReplicaMove {
             DirectoryHosts.Host to,
             CopyProgress progress) {}
 
-    /** Shared by all moves of a broker. */
+    /** The dependencies shared by all moves of a broker. */
     record Means(
             ControllerLink controller,
             EventLoop loop,
@@ -103,7 +103,10 @@ final class ReplicaMove {
         FileWork.then(runtime.storage().state(), means.loop(), this::copy, failed -> cancel(refusal(failed)));
     }
 
-    /** While a move waits or copies, its topic may get another name, and another topic may get this one. */
+    /**
+     * Returns true if the replica still runs in the source directory under the same name. Topics may be renamed while a
+     * move waits or copies.
+     */
     private boolean isRunning() {
         return !runtime.isStopped()
                 && !runtime.hasFailed()
@@ -114,7 +117,7 @@ final class ReplicaMove {
                         .equals(Optional.of(new Place(move.id(), move.from().id())));
     }
 
-    /** Step 1. */
+    /** Copies the log while the replica runs (step 1). */
     private void copy(LogDirectory.Checkpoint before) {
         if (before == null) {
             ended.accept(notRunning());
@@ -143,7 +146,7 @@ final class ReplicaMove {
         return copy;
     }
 
-    /** Step 2. */
+    /** Stops the replica and completes the copy (step 2). */
     private void swap(ReplicaCopy copy, LogDirectory.Checkpoint before) {
         if (!isRunning() || means.isStopped()) {
             cancel(notRunning());
@@ -166,7 +169,10 @@ final class ReplicaMove {
                 failed -> goBack(refusal(failed)));
     }
 
-    /** Step 3, until its outcome is known. If the broker stops before, both copies stay for the next start. */
+    /**
+     * Assigns the directory (step 3), and retries until the outcome is known. If the broker stops first, both copies
+     * stay for the next startup.
+     */
     private void assign(DirectoryHosts.Host host, Consumer<CommandReply> known) {
         means.replicas().requests().submit(List.of(new DirectoryAssignment(move.id(), host.id())), reply -> {
             if (reply.isOk() && reply.result() instanceof CommandReply.Parts parts) {
@@ -200,7 +206,10 @@ final class ReplicaMove {
         }
     }
 
-    /** The replica starts again where it was. Naming that directory gives a leader the new epoch that it needs. */
+    /**
+     * Restarts the replica in its old directory. Assigning that directory again gives a leader the new epoch that it
+     * needs.
+     */
     private void goBack(CommandReply reason) {
         move.to().replicas().dropCopy(move.id(), move.name());
         assign(move.from(), reply -> {

@@ -16,8 +16,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 
 /**
- * Verifies the replicas of one directory for peers that repair theirs. Damage that it meets does not make a replica
- * lost, because the peer's is damaged too. It is left to this directory's own scrub. Safe for use by several threads.
+ * Serves {@code VerifyReplica} requests for one log directory, from brokers that are repairing their replicas. Damage
+ * found here does not make the local replica lost, because the peer's is damaged too; the local scrub deals with it.
+ * Thread-safe.
  */
 final class ReplicaVerifier {
     static final int STEP_BYTES = 1 << 20;
@@ -48,7 +49,9 @@ final class ReplicaVerifier {
                 thread);
     }
 
-    /** Continues into the next segments, because the peer's may end elsewhere. */
+    /**
+     * Verifies one step's batches. It crosses segment boundaries, because the peer's segments may end at other offsets.
+     */
     private static VerifyReplicaResponse read(PartitionLog log, VerifyReplicaRequest request) throws IOException {
         long offset = Math.max(request.getOffset(), log.logStartOffset());
         int sizeBytes = 0;

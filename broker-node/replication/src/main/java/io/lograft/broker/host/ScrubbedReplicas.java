@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Reads the facts for a scrub off its directory and the newest metadata. */
+/** Gives the scrub its view of the replicas, from a running log directory and the newest metadata. */
 record ScrubbedReplicas(ControllerLink controller, DirectoryHosts.Host host) implements ScrubFacts {
     @Override
     public Stream<PartitionId> replicas() {

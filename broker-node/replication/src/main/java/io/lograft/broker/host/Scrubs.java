@@ -24,7 +24,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Gives each log directory a scrub and a verifier, which share a thread. Safe for use by several threads. */
+/**
+ * Runs the broker's scrubs, which verify logs in the background and repair damage. Each log directory has a
+ * {@link DirectoryScrub} and a {@link ReplicaVerifier}, which share a thread. Thread-safe.
+ */
 public final class Scrubs {
     /** The parts of the broker that a scrub uses. The loop only keeps its timers. */
     public record Surroundings(ControllerLink controller, EventLoop loop, DirectoryHosts hosts, PeerCalls peers) {}
@@ -57,7 +60,7 @@ public final class Scrubs {
         scrubs.values().forEach(DirectoryScrub::stop);
     }
 
-    /** Empty if the scrub is turned off. */
+    /** Returns the scrub of each directory, or an empty list if scrubbing is disabled. */
     public List<DirectoryScrub> all() {
         return List.copyOf(scrubs.values());
     }
@@ -83,7 +86,7 @@ public final class Scrubs {
                 .toList();
     }
 
-    /** Answers a peer, also if the scrub is turned off here. */
+    /** Serves a peer's verification request, even if scrubbing is disabled on this broker. */
     public CompletableFuture<VerifyReplicaResponse> verify(VerifyReplicaRequest request) {
         PartitionId id = new PartitionId(WireBytes.topicId(request.getTopicId()), request.getPartition());
         for (DirectoryHosts.Host host : hosts.usable()) {

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks after the {@link DamagedLogs} of one log directory. It knows their partitions, so that the many replicas
- * without one cost no look at the disk.
+ * Tracks the damaged logs that one log directory has set aside ({@link DamagedLogs}), and keeps or deletes them. It
+ * caches their partition ids, so that other replicas cause no disk access.
  */
 final class SetAsideLogs {
     private static final Logger LOG = LoggerFactory.getLogger(SetAsideLogs.class);
@@ -29,9 +29,11 @@ final class SetAsideLogs {
     private final Purger purger;
     private final Ports ports;
     private final DamagedLogs damaged;
-    /** The partitions that may have such a log here. */
+    /** The partitions that may have a damaged log set aside here. */
     private final Set<PartitionId> partitions = ConcurrentHashMap.newKeySet();
-    /** Their logs could not be moved to safety, and must not be deleted. Owned by the storage thread. */
+    /**
+     * The partitions whose logs could not be preserved elsewhere, and must not be deleted. Owned by the storage thread.
+     */
     private final Set<PartitionId> spared = new HashSet<>();
 
     /** {@code storage} runs a task on the storage thread, unless the directory is closed. */
@@ -43,12 +45,14 @@ final class SetAsideLogs {
         damaged = new DamagedLogs(directory.store());
     }
 
-    /** Finds those that former processes have left. On the storage thread. */
+    /** Finds the logs that earlier processes have set aside. Runs on the storage thread. */
     void find() throws IOException {
         partitions.addAll(damaged.list().values());
     }
 
-    /** Comes before {@link #add} is queued, so that a {@link #drop} in between is not lost. Any thread. */
+    /**
+     * Registers a partition before {@link #add} is queued, so that a {@link #drop} in between is not lost. Any thread.
+     */
     void expect(PartitionId id) {
         partitions.add(id);
     }
@@ -61,7 +65,10 @@ final class SetAsideLogs {
         }
     }
 
-    /** An unclean leader may lack what these logs have, so no new copy replaces them. Any thread. */
+    /**
+     * Preserves a partition's damaged logs after an unclean election, because the new leader may lack their records.
+     * Any thread.
+     */
     void keepIfGivenUp(ReplicaSpec spec) {
         if (partitions.contains(spec.id())) {
             storage.execute(() -> keepNow(spec));
@@ -84,12 +91,12 @@ final class SetAsideLogs {
         }
     }
 
-    /** Deletes those of these partitions. Any thread. */
+    /** Deletes the damaged logs of the matching partitions. Any thread. */
     void drop(Predicate<PartitionId> isUnwanted) {
         partitions.stream().filter(isUnwanted).toList().forEach(this::drop);
     }
 
-    /** Deletes those of one partition. Any thread. */
+    /** Deletes the damaged logs of one partition. Any thread. */
     void drop(PartitionId id) {
         if (partitions.remove(id)) {
             storage.execute(() -> dropNow(id));

@@ -30,9 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the logs that restored metadata do not know, and the damaged ones. A broker deletes what the metadata do not place
- * in its directory; but where the two are of different times, such a log may be the only copy of a topic that was made
- * since the backup.
+ * After the metadata is restored from a backup, preserves local logs that it does not list, and damaged logs. A broker
+ * normally deletes unlisted logs, but here one may be the only copy of a topic created since the backup.
  */
 public final class UnclaimedLogs {
     private static final Logger LOG = LoggerFactory.getLogger(UnclaimedLogs.class);
@@ -41,7 +40,8 @@ public final class UnclaimedLogs {
     private UnclaimedLogs() {}
 
     /**
-     * The commands by which restored metadata adopt the logs that have moved here since their backup. Those are then claimed.
+     * Returns the commands that add logs to the restored metadata if they have moved here since the backup. Those logs
+     * then count as claimed.
      */
     public static List<MetadataCommand> adoptions(
             Map<DirectoryId, FoundLogs> found, ClusterImage image, BrokerId self) {
@@ -80,8 +80,8 @@ public final class UnclaimedLogs {
     }
 
     /**
-     * Links their files below {@code unclaimed/}, which takes no room. On the storage thread, before the broker is let
-     * in.
+     * Hard-links the files of unclaimed and damaged logs below {@code unclaimed/}. Runs on the storage thread, before
+     * the broker is unfenced.
      */
     public static void keep(LogStorage storage, FoundLogs found, ClusterImage image, BrokerId self) throws IOException {
         String place = "unclaimed/" + image.index();
@@ -106,7 +106,10 @@ public final class UnclaimedLogs {
         }
     }
 
-    /** By the names of their directories. A complete copy from another directory may be all that is left of a replica. */
+    /**
+     * Returns the logs by directory name. Includes complete copies from directory moves, which may be all that is left
+     * of a replica.
+     */
     private static Map<String, PartitionId> logsIn(LogDirectory directory) throws IOException {
         Map<String, PartitionId> logs = new TreeMap<>();
         new FutureReplicas(directory.store())

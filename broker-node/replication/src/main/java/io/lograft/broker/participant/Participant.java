@@ -2,7 +2,9 @@ package io.lograft.broker.participant;
 
 import io.lograft.model.PartitionId;
 
-/** A place that a transaction writes to, and that therefore gets a marker. */
+/**
+ * A partition or consumer group that a transaction writes to, and that therefore receives its commit or abort marker.
+ */
 public sealed interface Participant {
 
     record Partition(PartitionId id) implements Participant {

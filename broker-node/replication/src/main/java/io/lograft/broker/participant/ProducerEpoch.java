@@ -1,11 +1,11 @@
 package io.lograft.broker.participant;
 
-/** A producer id with one of its epochs: what a transactional producer shows with each request. */
+/** A producer id and epoch, which a transactional producer sends with each request. */
 public record ProducerEpoch(long producerId, short epoch) {
     /** No producer gets this epoch. It is kept for the marker that fences the epoch before it. */
     private static final short EXHAUSTED = Short.MAX_VALUE;
 
-    /** True if the producer needs a new producer id to go on. */
+    /** Returns true if the producer needs a new producer id to continue. */
     public boolean isExhausted() {
         return epoch == EXHAUSTED;
     }

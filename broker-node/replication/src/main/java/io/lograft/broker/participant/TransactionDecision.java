@@ -4,11 +4,11 @@ import io.lograft.record.TransactionMarker;
 import io.lograft.record.TransactionMarker.Outcome;
 
 /**
- * The end of one transaction, as its participants are told.
+ * The coordinator's decision to commit or abort one transaction, as sent to its participants.
  *
- * @param producer the id and epoch that the transaction's batches have
- * @param markerEpoch the epoch that the marker has; a higher one fences the producer's
- * @param number of the transaction; the numbers of a producer id start at 1 and rise
+ * @param producer the id and epoch in the transaction's batches
+ * @param markerEpoch the epoch in the marker; a higher one fences the producer
+ * @param number the transaction's number, which counts from 1 for each producer id
  */
 public record TransactionDecision(ProducerEpoch producer, short markerEpoch, int number, Outcome outcome) {
     /** The marker that a partition stores. */

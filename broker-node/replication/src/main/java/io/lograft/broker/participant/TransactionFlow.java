@@ -1,8 +1,11 @@
 package io.lograft.broker.participant;
 
-/** The two ways in which a producer runs a transaction. Each request has its own; they may be mixed. */
+/** The transaction protocol that a request uses: the classic one, or version 2 (KIP-890). A producer may mix them. */
 public enum TransactionFlow {
-    /** The producer adds each partition and group before it writes there. Its epoch and sequences go on. */
+    /**
+     * The producer adds each partition and group before writing to it. Its epoch and sequences continue across
+     * transactions.
+     */
     CLASSIC,
     /** Writing adds the partition or group. Each transaction has its own epoch, and its sequences start at 0. */
     V2

@@ -3,10 +3,10 @@ package io.lograft.broker.participant;
 import java.util.List;
 
 /**
- * A transactional id, as operators see it.
+ * The state of a transactional id, as shown to operators who list or describe transactions.
  *
- * @param startedAtMs of the transaction that is open or still owes markers; -1 if there is none
- * @param participants of the open transaction, or else those that are owed a marker
+ * @param startedAtMs the start of the transaction that is open or has pending markers; -1 if there is none
+ * @param participants those of the open transaction, or else those whose marker is pending
  */
 public record TransactionOverview(
         String transactionalId,

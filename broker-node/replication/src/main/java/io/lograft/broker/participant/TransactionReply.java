@@ -4,10 +4,10 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.FailedResult;
 import io.lograft.model.Failure;
 
-/** What a transaction coordinator answers. */
+/** A transaction coordinator's reply to a {@link TransactionRequest}. */
 public sealed interface TransactionReply {
 
-    /** The request succeeded, and the producer goes on with this id and epoch. */
+    /** The request succeeded, and the producer continues with this id and epoch. */
     record Granted(ProducerEpoch producer) implements TransactionReply {}
 
     /** The participants belong to the open transaction, which has this number. */
@@ -15,7 +15,7 @@ public sealed interface TransactionReply {
 
     record Described(TransactionOverview transaction) implements TransactionReply {}
 
-    /** The coordinator knows that the participant is in the transaction, and sees to its marker. */
+    /** The participant is in the transaction, and the coordinator will send its marker. */
     record Held(String transactionalId) implements TransactionReply {}
 
     /** The participant will get no marker for the transaction, and must write this one itself. */
@@ -28,13 +28,15 @@ public sealed interface TransactionReply {
     record NeedsProducerId() implements TransactionReply {}
 
     /**
-     * Nothing was done, because the request to end came by an older connection than the one that began the open
-     * transaction. It may be a late copy that was meant for an earlier one. The front closes the connection, so that a
-     * live producer asks again by a new one.
+     * The commit or abort was ignored, because it arrived on an older connection than the one that began the open
+     * transaction. It may be a delayed duplicate for an earlier transaction. The front closes the connection, so that a
+     * live producer retries on a new one.
      */
     record Overtaken() implements TransactionReply {}
 
-    /** After a code that is {@linkplain ErrorCode#isRetriable retriable}, the request may still have taken effect. */
+    /**
+     * The request failed. If the code is {@linkplain ErrorCode#isRetriable retriable}, it may still have taken effect.
+     */
     record Refused(Failure failure) implements TransactionReply, FailedResult {
         public Refused(ErrorCode code, String message) {
             this(new Failure(code, message));

@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** What a transaction coordinator is asked. Any request may be answered with {@link TransactionReply.Refused}. */
+/** A request to a transaction coordinator. The reply to any request may be {@link TransactionReply.Refused}. */
 public sealed interface TransactionRequest {
-    /** Instead of a connection's number, for a protocol in which a request cannot be late. */
+    /** The connection number for protocols in which a request cannot arrive late. */
     long NO_CONNECTION = 0;
 
     /** Kafka's protocol cannot carry a longer id in all of its versions. */
     int ID_BYTES_MAX = Short.MAX_VALUE;
 
-    /** Why this is no transactional id, if it is none. */
+    /** Validates a transactional id, and returns the refusal if it is invalid. */
     static Optional<TransactionReply.Refused> checkId(String transactionalId) {
         int sizeBytes = transactionalId.getBytes(StandardCharsets.UTF_8).length;
         return sizeBytes >= 1 && sizeBytes <= ID_BYTES_MAX
@@ -25,7 +25,7 @@ public sealed interface TransactionRequest {
                         "a transactional id has 1 to " + ID_BYTES_MAX + " bytes, this one " + sizeBytes));
     }
 
-    /** Is routed by its transactional id. */
+    /** A request that is routed by its transactional id. */
     sealed interface ById extends TransactionRequest {
         String transactionalId();
     }
@@ -81,7 +81,7 @@ public sealed interface TransactionRequest {
             OptionalLong freshProducerId)
             implements ById {}
 
-    /** Answered with {@link TransactionReply.Described}. */
+    /** Describes a transactional id. The reply is {@link TransactionReply.Described}. */
     record Describe(String transactionalId) implements ById {}
 
     /**

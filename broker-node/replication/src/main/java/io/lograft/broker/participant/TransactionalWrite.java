@@ -1,9 +1,9 @@
 package io.lograft.broker.participant;
 
-/** What a leader must know about a batch that belongs to a transaction, besides its header. */
+/** The information that a partition leader needs about a transactional batch, in addition to its header. */
 public sealed interface TransactionalWrite {
 
-    /** A producer's records, with what its request said. */
+    /** A producer's records, with the transactional id and protocol of their request. */
     record Records(String transactionalId, TransactionFlow flow) implements TransactionalWrite {}
 
     /** A marker that the coordinator sent. */

@@ -1,5 +1,6 @@
 /**
- * What a partition's leader, a group and a producer say to a transaction's coordinator, and what it answers.
+ * The requests that producers, partition leaders and group coordinators send to a transaction coordinator, and its
+ * replies.
  *
  * <p>Pure: all types are immutable.
  */

@@ -6,7 +6,7 @@ import io.lograft.model.Failure;
 import io.lograft.model.Isolation;
 import java.util.Optional;
 
-/** A replica's answer to a fetch, or to a request for the end offset. */
+/** A replica's decision on a fetch or an end-offset request: the readable range, or an error. */
 public sealed interface FetchVerdict {
 
     /**
@@ -15,12 +15,12 @@ public sealed interface FetchVerdict {
      */
     record Committed(long highWatermark, long logStartOffset, int leaderEpoch, long lastStableOffset)
             implements FetchVerdict {
-        /** For a log without open transactions. */
+        /** Creates the decision for a log without open transactions. */
         public Committed(long highWatermark, long logStartOffset, int leaderEpoch) {
             this(highWatermark, logStartOffset, leaderEpoch, highWatermark);
         }
 
-        /** No reader of this level reads at or above this offset. */
+        /** Returns the exclusive end of the readable range at this isolation level. */
         public long end(Isolation isolation) {
             return isolation == Isolation.COMMITTED ? lastStableOffset : highWatermark;
         }
@@ -29,9 +29,9 @@ public sealed interface FetchVerdict {
     /**
      * Nothing may be read.
      *
-     * @param code OFFSET_OUT_OF_RANGE above the end, and only that, is to be confirmed by a barrier before it is
-     *     answered: the replica may be deposed without knowing
-     * @param divergedAt with LOG_TRUNCATED the first offset that differs from what the client read, else -1
+     * @param code the error. Only OFFSET_OUT_OF_RANGE above the log end must be confirmed by a metadata barrier before
+     *     it is returned, because the leader may have been deposed without knowing it.
+     * @param divergedAt with LOG_TRUNCATED, the first offset that differs from what the client read; else -1
      */
     record Refused(
             ErrorCode code,

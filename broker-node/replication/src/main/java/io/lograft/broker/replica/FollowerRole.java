@@ -10,18 +10,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The replica as follower, for as long as it follows, through leaders and epochs: asks to follow, truncates, appends
- * what is pushed, acknowledges. Owned by: partition loop.
+ * A replica's logic as follower, across changes of leader and epoch: sends Follow, truncates, appends the pushed
+ * batches, and acknowledges them. Owned by: partition loop.
  *
  * <pre>
  *   WAITING ──stream open: Follow──▶ ASKED ──Following: truncate──▶ ACTIVE
  *      ▲                              │  ▲                            │
- *      │ stream closed, new epoch     │  └── pause over: Follow       │ refused, append failed,
+ *      │ stream closed, new epoch     │  └── backoff over: Follow     │ refused, append failed,
  *      │ (from every state)           └────refused──▶ PAUSED ◀────────┘ pushed from a wrong offset
  * </pre>
  *
- * A replica outside the in-sync set first follows on the stream for those that catch up. Once it has reached the high
- * watermark it follows again, on the other.
+ * <p>A replica outside the ISR first follows on the catch-up stream. Once it reaches the high watermark, it sends
+ * Follow again on the in-sync stream.
  */
 final class FollowerRole {
     private enum State {
@@ -48,21 +48,24 @@ final class FollowerRole {
     private boolean near;
     private long heardHighWatermark;
     private long heardLogStart;
-    /** The high watermark before a start over that may still fail for want of room; -1 where there is none. */
+    /** The high watermark before a start-over that may still fail on a full disk; -1 if there is none. */
     private long replacedHighWatermark = -1;
     /**
-     * Nothing in the log was deleted by a tombstone below this offset, as all of it came from leaders without such
-     * records since it started over. It lets a replica that is being refilled go on after an interruption, though it
-     * ends below tombstones that are gone. Kept in memory only: to forget it costs another start.
+     * No tombstone below this offset deletes a record of this log, because the log was refilled from leaders that had
+     * already removed such records. This lets an interrupted refill continue, although it ends below removed
+     * tombstones. Kept only in memory, since losing it merely restarts the refill.
      */
     private long refilledBelow;
 
-    /** The leader was told of a log that is empty and begins at 0; whatever it answers, the replica starts over. */
+    /**
+     * Whether the Follow described an empty log at offset 0. The replica then starts over, whatever the leader
+     * responds.
+     */
     private boolean followsAsEmpty;
 
     private long deadlineMs = Long.MAX_VALUE;
     private long pauseMs;
-    /** Log end at which an append failed; until the log grows beyond it the pauses grow. */
+    /** The log end at which an append failed. The backoff grows until the log passes it. */
     private long failedAtOffset = Long.MIN_VALUE;
 
     private boolean ackDue;
@@ -187,7 +190,7 @@ final class FollowerRole {
         number++;
         state = State.ASKED;
         deadlineMs = nowMs + settings.lagTimeMaxMs();
-        // Costs no record: a log that has some since goes on, and a member of a set is counted on as it is.
+        // This loses no record: it applies only to an empty log that is neither in sync nor eligible.
         followsAsEmpty = log.hasLostProducers() && isOutsideBothSets() && log.logStartOffset() == log.logEndOffset();
         effects.add(new ReplicaEffect.SendFollow(
                 leader,
@@ -219,15 +222,15 @@ final class FollowerRole {
     }
 
     /**
-     * The last append is missing from the log, wholly or in part: the follower asks again after a pause. Where the disk
-     * is full the pause is so long that the leader proposes this replica out meanwhile, and goes on without it.
+     * Handles a failed or partial append by sending Follow again after a backoff. On a full disk, the backoff is long
+     * enough for the leader to remove this replica from the ISR.
      */
     void appendFailed(ErrorCode code, long nowMs, List<ReplicaEffect> effects) {
         if (code == ErrorCode.DISK_FULL) {
             pauseMs = Math.max(pauseMs, 2 * settings.streamlessTimeMaxMs());
         }
         if (replacedHighWatermark >= 0) {
-            // The log is as it was before the start over, of which no more is known to be committed than then.
+            // The start-over failed and the log is unchanged, so its previous high watermark applies again.
             highWatermark.restartAt(replacedHighWatermark);
             replacedHighWatermark = -1;
             refilledBelow = 0;
@@ -241,7 +244,9 @@ final class FollowerRole {
         pause(nowMs);
     }
 
-    /** Takes the leader's answer. Returns what is broken where following it would delete committed records. */
+    /**
+     * Handles the leader's response to Follow. Returns an error message if obeying it would delete committed records.
+     */
     Optional<String> following(ReplicaEvent.FollowingReceived event, long nowMs, List<ReplicaEffect> effects) {
         if (state != State.ASKED || !isCurrent(event.leaderEpoch(), event.number())) {
             return Optional.empty();
@@ -252,7 +257,7 @@ final class FollowerRole {
             return Optional.empty();
         }
         if (followsAsEmpty && !isOutsideBothSets()) {
-            // Let in meanwhile, on the strength of what it has.
+            // The replica has become in sync or eligible meanwhile, based on its current log.
             askAgain(nowMs, effects);
             return Optional.empty();
         }
@@ -295,9 +300,7 @@ final class FollowerRole {
         return Optional.empty();
     }
 
-    /**
-     * True where an unclean choice of leader came after the last record here, so that committed records may be gone.
-     */
+    /** Returns true if an unclean election came after the last local record, so that committed records may be gone. */
     private boolean isUncleanSince() {
         return configuration.lastUncleanEpoch() > log.lastEpoch();
     }
@@ -345,7 +348,10 @@ final class FollowerRole {
 
     // ---- consumers
 
-    /** Only a log that has been compared with the present leader's may be read: any other may still be truncated. */
+    /**
+     * Returns whether this follower serves consumers. It may only after comparing its log with the current leader's,
+     * since the log could otherwise still be truncated.
+     */
     ReaderState readers() {
         return settings.readsFromFollowers() && state == State.ACTIVE && isInSync ? lease.state() : ReaderState.REFUSED;
     }
@@ -374,7 +380,7 @@ final class FollowerRole {
         acknowledge(effects);
     }
 
-    /** The greatest high watermark heard, up to the log end; what is below is the same here and at the leader. */
+    /** Sets the high watermark to the leader's, limited to the local log end. Below that, both logs are identical. */
     private void settleHighWatermark(List<ReplicaEffect> effects) {
         // A truncation ends below its offset if compaction has merged the batches around that.
         highWatermark.lowerTo(log.logEndOffset());

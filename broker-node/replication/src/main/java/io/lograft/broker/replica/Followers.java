@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A leader's followers under the newest configuration, and how far they and the leader have come. Owned by: partition
- * loop.
+ * Tracks the replication progress of all followers of a partition leader, under the newest configuration. Owned by:
+ * partition loop.
  */
 final class Followers {
     private final ReplicaLog log;
@@ -53,12 +53,12 @@ final class Followers {
         return configuration;
     }
 
-    /** In assignment order; null in the leader's own place. */
+    /** Returns the followers in assignment order, with null at the leader's index. */
     FollowerProgress[] all() {
         return followers;
     }
 
-    /** Null where that broker has no replica. */
+    /** Returns the follower on that broker, or null if there is none. */
     FollowerProgress find(BrokerId id) {
         return find(followers, id);
     }
@@ -72,7 +72,10 @@ final class Followers {
         return null;
     }
 
-    /** The in-sync followers that serve consumers. This is asked in each turn, so an unchanged list is reused. */
+    /**
+     * Returns the in-sync followers that serve consumers. An unchanged list is reused, because this is called in every
+     * turn.
+     */
     List<ReadReplica> serving() {
         if (!isServingCurrent()) {
             List<ReadReplica> current = new ArrayList<>();
@@ -153,7 +156,7 @@ final class Followers {
         return count;
     }
 
-    /** The number of replicas that have them on disk. */
+    /** Returns the number of replicas that have flushed all records below the offset. */
     int flushed(long offset) {
         int count = log.flushedOffset() >= offset ? 1 : 0;
         for (FollowerProgress follower : followers) {

@@ -4,10 +4,12 @@ import io.lograft.model.FlushMode;
 import java.util.List;
 
 /**
- * When a leader asks to be replaced: its disk is full, its own flush stands still, the in-sync set stays too small
- * although enough replicas are live, or its broker drains. It asks again after growing pauses, which outlast the
- * leadership: two replicas that are no better off pass leadership to and fro ever more rarely. The pauses are short
- * again once it has led in peace for as long as the last pause was. Owned by: partition loop.
+ * Decides when a partition leader requests to be replaced: its disk is full, its flush is stalled, the ISR stays too
+ * small although enough replicas are live, or its broker is draining.
+ *
+ * <p>Requests repeat with a growing backoff that is kept across leader epochs, so two equally impaired replicas swap
+ * the leadership less and less often. The backoff resets once the replica has led without problems for as long as the
+ * last backoff. Owned by: partition loop.
  */
 final class HandOver {
     private static final int PAUSE_FACTOR = 2;
@@ -21,7 +23,7 @@ final class HandOver {
     private long isrSmallSinceMs;
     private boolean isrSmall;
     private boolean draining;
-    /** Log end at which the disk was found full; {@link #NONE} where it takes what is appended. */
+    /** The log end at which the disk was found full; {@link #NONE} while appends succeed. */
     private long diskFullAt = NONE;
 
     private long notBeforeMs = Long.MIN_VALUE;
@@ -33,7 +35,7 @@ final class HandOver {
         this.pauseMs = settings.lagTimeMaxMs();
     }
 
-    /** A leadership begins: nothing is wrong with it yet. */
+    /** Clears the observed problems at the start of a leader epoch. */
     void begin(long nowMs) {
         flushedSeen = log.flushedOffset();
         flushStalledSinceMs = nowMs;
@@ -49,7 +51,7 @@ final class HandOver {
         isrSmall = small;
     }
 
-    /** Where fewer replicas are live than the minimum, no other leader could have more of them in sync. */
+    /** Returns true if enough replicas are live for the minimum ISR. Otherwise another leader could do no better. */
     private static boolean isMinimumLive(PartitionConfiguration configuration) {
         int live = 0;
         for (PartitionConfiguration.Member member : configuration.replicas()) {
@@ -62,7 +64,7 @@ final class HandOver {
         draining = true;
     }
 
-    /** The leader is about to append: an idle log has no flush that could stand still. */
+    /** Restarts the flush stall timer before an append to a fully flushed log. */
     void leaderAppends(long nowMs) {
         if (log.flushedOffset() == log.logEndOffset()) {
             flushStalledSinceMs = nowMs;
@@ -96,7 +98,7 @@ final class HandOver {
         }
     }
 
-    /** When the next look is due; Long.MAX_VALUE while all is well. */
+    /** Returns when the next check is due, or Long.MAX_VALUE if there is no problem. */
     long dueMs(PartitionConfiguration configuration) {
         long due = draining || diskFullAt != NONE ? Long.MIN_VALUE : Long.MAX_VALUE;
         if (isrSmall) {

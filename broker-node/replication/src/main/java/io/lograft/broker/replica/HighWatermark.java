@@ -21,17 +21,20 @@ final class HighWatermark {
         offset = Math.max(offset, target);
     }
 
-    /** The log was truncated to here: an unclean epoch, or a start over outside both sets. */
+    /**
+     * Lowers the high watermark after a truncation, as after an unclean election or the start-over of a replica that is
+     * neither in sync nor eligible.
+     */
     void lowerTo(long target) {
         offset = Math.min(offset, target);
     }
 
-    /** The log was emptied and goes on from here. */
+    /** Sets the high watermark after the log was emptied and restarted at this offset. */
     void restartAt(long target) {
         offset = target;
     }
 
-    /** Tells the shell if it moved since the last time. */
+    /** Emits an effect if the high watermark has moved since the last call. */
     void publish(List<ReplicaEffect> effects) {
         if (offset != published) {
             published = offset;
@@ -40,8 +43,8 @@ final class HighWatermark {
     }
 
     /**
-     * How far a replica counts as holding records: what is flushed, or in the operating system's hands where both the
-     * topic and the replica itself say that this is enough.
+     * Returns the offset up to which a replica counts as holding records. That is its flushed offset, or its log end if
+     * both the topic and the replica use flush mode OS.
      */
     static long position(long logEndOffset, long flushedOffset, boolean pageCacheCounts) {
         return pageCacheCounts ? logEndOffset : flushedOffset;

@@ -33,7 +33,7 @@ final class IsrPolicy {
     }
 
     void configure(PartitionConfiguration configuration) {
-        // News of the cluster: the controller may be another, which has heard of no proposal.
+        // After a metadata change there may be a new controller, which has received no proposal.
         pauseMs = settings.proposalRetryMs();
         if (configuration.partitionEpoch() == partitionEpoch) {
             return;
@@ -76,15 +76,16 @@ final class IsrPolicy {
     }
 
     /**
-     * No follower leaves before the first record: it lacks nothing, and brokers need different times to make the logs
-     * of a topic with thousands of partitions.
+     * Returns when a follower should leave the ISR. None leaves before the first record: it lacks nothing, and brokers
+     * differ in how long they take to create thousands of logs.
      */
     private long leavesAtMs(FollowerProgress follower) {
         return log.logEndOffset() == 0 ? Long.MAX_VALUE : follower.lagDeadlineMs(settings);
     }
 
     /**
-     * A follower that joins may lead next, so it needs every committed record and has to have recorded the log start.
+     * Returns true if a follower may join the ISR. Since it may lead next, it needs every committed record and the
+     * durable log start.
      */
     private boolean hasCaughtUp(int index, long neededOffset) {
         FollowerProgress follower = followers.all()[index];
@@ -117,9 +118,9 @@ final class IsrPolicy {
     }
 
     /**
-     * Proposes the wanted set where it differs from the confirmed one. A proposal that is out is replaced by another
-     * one or (where the confirmed set is wanted) withdrawn, and repeated after pauses that double: a controller that
-     * has not answered may have thousands to answer, and the same again would be more of them.
+     * Proposes the wanted ISR if it differs from the confirmed one. A pending proposal is replaced, or withdrawn by
+     * proposing the confirmed set. An unchanged proposal is repeated with exponential backoff, so as not to add to a
+     * busy controller's backlog.
      */
     private void propose(long wanted, PartitionConfiguration configuration, long nowMs, List<ReplicaEffect> effects) {
         if (!outstanding && wanted == confirmed) {

@@ -6,8 +6,8 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * Where a leader lets its log start, and the requests to delete records that wait until every replica that may lead
- * next has recorded it. Never beyond the high watermark. Owned by: partition loop.
+ * Advances a leader's log start offset, never beyond the high watermark. It holds delete-records requests until every
+ * replica that may lead next has stored the new offset. Owned by: partition loop.
  */
 final class LeaderLogStart {
 
@@ -18,7 +18,7 @@ final class LeaderLogStart {
     private final int leaderEpoch;
     private final int pendingMax;
     private final List<Pending> waiting = new ArrayList<>();
-    /** The greatest log start of a replica whose log agrees with this one: an earlier leader had it so. */
+    /** The highest log start of any follower whose log matches this one. An earlier leader set it. */
     private long inherited;
 
     LeaderLogStart(ReplicaLog log, HighWatermark highWatermark, int leaderEpoch, int pendingMax) {
@@ -33,12 +33,12 @@ final class LeaderLogStart {
         advance(event.logStartOffset(), effects);
     }
 
-    /** A replica whose log agrees with this one has a log that starts here. */
+    /** Records the log start of a follower whose log matches this one. */
     void inherit(long logStartOffset) {
         inherited = Math.max(inherited, logStartOffset);
     }
 
-    /** Goes up to what earlier leaders had, as far as it is known to be committed. */
+    /** Advances the log start to that of earlier leaders, limited to the high watermark. */
     void advanceToInherited(List<ReplicaEffect> effects) {
         advance(inherited, effects);
     }
@@ -51,9 +51,9 @@ final class LeaderLogStart {
     }
 
     /**
-     * Deletes what is below an offset, and answers later.
+     * Deletes the records below an offset, and completes the request later.
      *
-     * @param isEndKnown false: the high watermark may be less than what is committed
+     * @param isEndKnown false if the high watermark may still be below the committed end
      */
     void requested(ReplicaEvent.DeletionRequested event, boolean isEndKnown, List<ReplicaEffect> effects) {
         long committed = highWatermark.offset();
@@ -89,7 +89,7 @@ final class LeaderLogStart {
         return !waiting.isEmpty();
     }
 
-    /** Every replica that may lead next has recorded this log start: answers the requests up to it. */
+    /** Completes the requests up to a log start that every possible next leader has stored. */
     void recorded(long logStartOffset, List<ReplicaEffect> effects) {
         for (Iterator<Pending> i = waiting.iterator(); i.hasNext(); ) {
             Pending pending = i.next();
@@ -101,7 +101,7 @@ final class LeaderLogStart {
         }
     }
 
-    /** Answers those whose time is over; what they deleted here stays deleted. */
+    /** Fails the requests that have timed out. Their local deletions are not undone. */
     void expire(long nowMs, List<ReplicaEffect> effects) {
         for (Iterator<Pending> i = waiting.iterator(); i.hasNext(); ) {
             Pending pending = i.next();
@@ -117,7 +117,7 @@ final class LeaderLogStart {
         }
     }
 
-    /** Leadership is over: the next leader may or may not know of the deletions. */
+    /** Fails all waiting requests when the leadership ends, since the next leader may not know of the deletions. */
     void depose(List<ReplicaEffect> effects) {
         for (Pending pending : waiting) {
             refuse(
@@ -130,7 +130,7 @@ final class LeaderLogStart {
         waiting.clear();
     }
 
-    /** When the first of those that wait runs out of time; Long.MAX_VALUE for never. */
+    /** Returns the earliest deadline of the waiting requests, or Long.MAX_VALUE if there are none. */
     long earliestDeadlineMs() {
         long earliest = Long.MAX_VALUE;
         for (Pending pending : waiting) {

@@ -46,7 +46,7 @@ final class LeaderRole {
         this.transactions = new LeaderTransactions(log, writes, settings, leaderEpoch, nowMs);
     }
 
-    /** True once everything that earlier epochs left is committed, so that the high watermark is a safe answer. */
+    /** Returns true once all records of earlier epochs are committed, so that the high watermark is safe to report. */
     boolean isEndKnown() {
         return highWatermark.offset() >= epochStartOffset;
     }
@@ -74,7 +74,7 @@ final class LeaderRole {
         handOver.configure(newer, nowMs);
     }
 
-    /** Leadership is over; all waiting requests are answered. */
+    /** Ends the leadership, and fails all waiting requests. */
     void depose(PartitionConfiguration newest, List<ReplicaEffect> effects) {
         writes.depose(newest, effects);
         transactions.depose(effects);
@@ -93,7 +93,7 @@ final class LeaderRole {
 
     private void settleDeletions(long nowMs, List<ReplicaEffect> effects) {
         if (logStart.isAwaited()) {
-            // Below the minimum a replica outside the set may lead next, which need not have heard of it.
+            // Below the minimum, a replica outside the ISR may lead next, and it may not have the new log start.
             if (configuration.isrSize() >= configuration.minimum()) {
                 logStart.recorded(followers.leastRecordedLogStart(isr.counted()), effects);
             }
@@ -152,8 +152,8 @@ final class LeaderRole {
     }
 
     /**
-     * Such a follower has missed no tombstone. It can still end below those that are gone here, if an unclean election has
-     * given up their offsets.
+     * Returns true if the follower has every committed record, and so has missed no tombstone. It can still end below
+     * removed tombstones, if an unclean election has dropped their offsets.
      */
     private boolean hasAllCommitted(BrokerId follower, long endOffset) {
         return endOffset > log.logStartOffset()
@@ -244,14 +244,14 @@ final class LeaderRole {
                 push(follower, nowMs, effects);
             }
         }
-        // Behind what is pushed, which is read from the log as it was.
+        // This comes after the pushes, which read the log before its start advances.
         settleDeletions(nowMs, effects);
         handOver.check(configuration, nowMs, effects);
     }
 
     /**
-     * The least position over the in-sync set, counting members whose joining or leaving is not confirmed; only while
-     * the confirmed set has the minimum of members (P1).
+     * Advances the high watermark to the lowest position in the ISR, including members whose joining or leaving is
+     * unconfirmed. Does so only while the confirmed ISR has the minimum size (P1).
      */
     private void advanceHighWatermark(List<ReplicaEffect> effects) {
         if (configuration.isrSize() >= configuration.minimum()) {

@@ -18,24 +18,26 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The leader's side of transactions, for one leader epoch. Three rules keep them whole:
+ * Handles transactional batches and markers on a partition leader, for one leader epoch. Three rules keep transactions
+ * atomic:
  *
  * <ul>
  *   <li>A batch is appended only with an admission from the coordinator whose number is above the producer's last
- *       marker. Until then it is parked, with those behind it.
- *   <li>A marker is appended only if its number is above the producer's last. Others are repeats.
- *   <li>The leader asks about a transaction that stays open, and ends it if the coordinator does not hold it.
+ *       marker. Until then it is parked, with the batches behind it.
+ *   <li>A marker is appended only if its number is above the producer's last. Others are duplicates.
+ *   <li>The leader queries the coordinator about a transaction that stays open, and ends it if the coordinator does not
+ *       hold it.
  * </ul>
  *
- * <p>An event appends one batch at most, because the log shows an append only after the event. So parked batches leave
- * one by one, each with a {@link ReplicaEvent.ParkedDue}. Owned by: partition loop. See {@code
- * docs/internals/transactions.md}.
+ * <p>An event appends at most one batch, because the log shows an append only after the event. So parked batches leave
+ * one by one, each with a {@link ReplicaEvent.ParkedDue}. Owned by: partition loop. See
+ * {@code docs/internals/transactions.md}.
  */
 final class LeaderTransactions {
-    /** The pause before a question is repeated that the coordinator could not answer. */
+    /** The backoff before a request to the coordinator is retried. */
     static final long RETRY_MS = 50;
 
-    /** A transaction is asked about once it has been open for one to two of these periods, and then in each. */
+    /** The coordinator is queried about a transaction after one to two of these periods, and then once per period. */
     static final long REVIEW_MS = 5_000;
 
     private static final long NEVER = Long.MAX_VALUE;
@@ -47,13 +49,16 @@ final class LeaderTransactions {
     private final LeaderWrites writes;
     private final int leaderEpoch;
     private final ParkedBatches parked;
-    /** By producer id. Not in the log, so a new leader asks again, also for a transaction that is open. */
+    /**
+     * The admissions by producer id. They are not in the log, so a new leader requests them again, even for open
+     * transactions.
+     */
     private final Map<Long, Admission> admissions = new HashMap<>();
-    /** By producer id, the question that its parked batches wait for. */
+    /** The coordinator request that each producer's parked batches wait for. */
     private final Map<Long, ReplicaEffect.Ask> awaited = new HashMap<>();
 
     private long lastQuestionId;
-    /** When parked batches are looked at next, to ask again or to give them up. */
+    /** When parked batches are next retried or expired. */
     private long retryMs = NEVER;
 
     private long reviewMs = NEVER;
@@ -97,7 +102,7 @@ final class LeaderTransactions {
         }
     }
 
-    /** Writes the first parked batch of a producer, or asks what must be known before. */
+    /** Writes a producer's first parked batch, or sends the coordinator request that it needs first. */
     void advance(long producerId, long nowMs, List<ReplicaEffect> effects) {
         if (!parked.has(producerId) || awaited.containsKey(producerId)) {
             return;
@@ -114,14 +119,17 @@ final class LeaderTransactions {
         write(first, nowMs, effects);
     }
 
-    /** To be called before an append, as a failed append drops the effects behind it. The event comes after both. */
+    /**
+     * Schedules the producer's next parked batch. Must be called before an append, because a failed append drops the
+     * effects after it. The event is delivered after both.
+     */
     private void resume(long producerId, List<ReplicaEffect> effects) {
         if (parked.has(producerId)) {
             effects.add(new ReplicaEffect.ResumeParked(producerId));
         }
     }
 
-    /** Empty if the batch can be decided about now. */
+    /** Returns the coordinator request that a batch must wait for, or empty if it can be appended or refused now. */
     private Optional<ReplicaEffect.Ask> questionFor(Produced event) {
         BatchHeader header = event.header();
         TransactionalWrite.Records records = (TransactionalWrite.Records) event.transaction();
@@ -183,7 +191,7 @@ final class LeaderTransactions {
         }
     }
 
-    /** Takes the coordinator's answer; returns false if the question must be asked again. */
+    /** Applies the coordinator's reply. Returns false if the request must be retried. */
     private boolean settle(ReplicaEffect.AskAdmission question, TransactionReply reply, List<ReplicaEffect> effects) {
         ProducerEpoch producer = question.producer();
         String transactionalId = question.records().transactionalId();
@@ -203,7 +211,7 @@ final class LeaderTransactions {
                     effects);
             return true;
         }
-        // Also if the transaction that it names has ended here: that answer came from a deposed coordinator.
+        // This includes an admission to a transaction that has ended here, which came from a deposed coordinator.
         return false;
     }
 
@@ -212,7 +220,7 @@ final class LeaderTransactions {
         List<Produced> refused = parked.remove(producerId, matches);
         refused.forEach(batch -> writes.refuse(batch.requestId(), code, message, effects));
         if (!refused.isEmpty()) {
-            // Its answer must not be taken for a later batch's.
+            // The pending reply must not be applied to a later batch.
             awaited.remove(producerId);
         }
     }
@@ -322,7 +330,10 @@ final class LeaderTransactions {
         return Math.min(retryMs, reviewMs);
     }
 
-    /** Leadership is over. Nothing of the parked batches was appended, so the next leader may get them. */
+    /**
+     * Refuses all parked batches when the leadership ends. None was appended, so they can be retried on the next
+     * leader.
+     */
     void depose(List<ReplicaEffect> effects) {
         for (long producerId : parked.producerIds()) {
             refuseParked(

@@ -9,7 +9,10 @@ import io.lograft.record.BatchHeader;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Appends or refuses the batches that clients send to a leader, and answers them. Owned by: partition loop. */
+/**
+ * Handles produced batches on a partition leader: checks them, appends them, and completes their requests. Owned by:
+ * partition loop.
+ */
 final class LeaderWrites {
     private final ReplicaLog log;
     private final ReplicaSettings settings;
@@ -51,7 +54,7 @@ final class LeaderWrites {
         }
     }
 
-    /** Leadership is over: the waiting requests have an unknown outcome, and name the next leader. */
+    /** Fails the waiting requests with {@code OUTCOME_UNKNOWN} and the next leader's id, when the leadership ends. */
     void depose(PartitionConfiguration newest, List<ReplicaEffect> effects) {
         configuration = newest;
         pending.drain(request -> refuse(
@@ -123,12 +126,12 @@ final class LeaderWrites {
         if (event.acks() == RequiredAcks.ALL) {
             pending.add(new Pending(event.requestId(), baseOffset, nextOffset, event.deadlineMs(), false));
         } else {
-            // The log has it once this effect's turn comes, though no port can say so yet.
+            // The batch is in the log by the time this effect runs, although the log does not show it yet.
             acknowledge(event.requestId(), baseOffset, 1, 0, false, effects);
         }
     }
 
-    /** A recognised retry waits for the commit as the first copy does (R7, P2). */
+    /** Completes a duplicate batch, which waits for the commit like the original (R7, P2). */
     private void answerDuplicate(
             ReplicaEvent.Produced event, SequenceCheck.Duplicate duplicate, List<ReplicaEffect> effects) {
         long nextOffset = duplicate.lastOffset() + 1;
@@ -149,7 +152,7 @@ final class LeaderWrites {
         }
     }
 
-    /** For a repeated marker, whose first copy is somewhere in the log. */
+    /** Completes a duplicate marker once the whole log is committed, since the original's offset is unknown. */
     void answerWhenLogCommitted(ReplicaEvent.Produced event, List<ReplicaEffect> effects) {
         long lastOffset = log.logEndOffset() - 1;
         answerDuplicate(event, new SequenceCheck.Duplicate(lastOffset, lastOffset), effects);

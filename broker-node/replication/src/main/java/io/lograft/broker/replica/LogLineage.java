@@ -5,21 +5,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The leader epochs of one log with its two ends; compares two of them.
+ * Holds a log's leader epochs and offset range, and finds where a follower's log or a consumer's position diverges from
+ * it.
  *
- * @param epochs ascending, only those that have records
+ * @param epochs the epochs that have records, ascending
  */
 record LogLineage(List<EpochStart> epochs, long logStartOffset, long logEndOffset) {
 
     /**
-     * Where a follower has to go on.
+     * The offset at which a follower resumes replication.
      *
-     * @param offset to which it truncates, or at which it starts over
-     * @param startOver true where nothing of its log can be kept
+     * @param offset the offset to truncate to, or to start over at
+     * @param startOver true if none of the follower's log can be kept
      */
     record Agreement(long offset, boolean startOver) {}
 
-    /** With the records in remote storage, as far back as their epochs are known. */
+    /** Returns the epochs as consumers see them, including those known from remote storage. */
     static LogLineage forReaders(ReplicaLog log) {
         long localStart = log.logStartOffset();
         List<EpochStart> epochs = new ArrayList<>();
@@ -45,14 +46,15 @@ record LogLineage(List<EpochStart> epochs, long logStartOffset, long logEndOffse
     }
 
     /**
-     * How far the follower's log is identical to this one, the leader's: the lesser end of the greatest epoch that both
-     * have. By R2 logs that share an epoch are identical up to there. Where that tells nothing, because no epoch is
-     * shared or one of the logs begins only after that end, the follower starts over; if it has deleted more than this
-     * one, it only drops its records and goes on where its log starts: what was below that was committed, so this one
-     * has it, but for what an unclean leader has dropped. The difference shows as an epoch here, below that start,
-     * which is newer than the follower's first one, and not at all with a follower that has no records.
+     * Returns how far a follower's log matches this one, the leader's. That is the lower end offset of the highest
+     * shared epoch, up to which the logs are identical (R2).
      *
-     * @param mayDiffer a follower without records may have deleted others than this log had there
+     * <p>If no epoch is shared, or either log starts after that offset, the follower starts over. But if its log start
+     * is above the leader's, it only drops its records and continues at its log start. Everything below was committed,
+     * so the leader has it, unless an unclean election dropped it. That case shows as a leader epoch below that start
+     * which is newer than the follower's first. It cannot be detected for an empty follower.
+     *
+     * @param mayDiffer whether an empty follower may have deleted different records than this log has at those offsets
      */
     Agreement agreementWith(LogLineage follower, boolean mayDiffer) {
         if (follower.epochs.isEmpty() && isWithin(follower.logEndOffset)) {

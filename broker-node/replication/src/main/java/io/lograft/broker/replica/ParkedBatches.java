@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * The transactional batches that wait at a leader for their coordinator's answer, in one queue for each producer id.
+ * Queues transactional batches on a partition leader, by producer id, until the transaction coordinator admits them.
  * Owned by: partition loop.
  */
 final class ParkedBatches {
-    /** More is refused as BUSY. One batch is always taken, however large it is. */
+    /** Batches beyond this size are refused with BUSY. The first is always accepted, however large. */
     static final long BYTES_MAX = 16 << 20;
 
     private final int countMax;

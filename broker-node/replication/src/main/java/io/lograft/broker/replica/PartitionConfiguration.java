@@ -6,19 +6,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The metadata of one partition, as seen by one of the brokers.
+ * A partition's leader, epochs and ISR, as given to one of its replicas.
  *
- * @param self the broker whose replica is told
- * @param selfBrokerEpoch broker epoch of this process; where the metadata name another for {@code self}, they speak of
- *     its former or later life, and the replica stays idle
+ * @param self the local broker
+ * @param selfBrokerEpoch this process's broker epoch; the replica stays idle if the metadata has another epoch for
+ *     {@code self}
  * @param leader empty while there is none
- * @param leaderEpoch fresh for every start of leadership
- * @param partitionEpoch fresh for every change of the partition
+ * @param leaderEpoch increases with every new leadership
+ * @param partitionEpoch increases with every change of the partition
  * @param replicas all replicas in assignment order
- * @param minimum the in-sync set must have so many members for records to be committed: min.insync.replicas, or the
- *     replication factor where that is less
- * @param flushMode what makes a record count as held
- * @param lastUncleanEpoch the newest leader epoch that began with an unclean choice of leader, -1 for none
+ * @param minimum the ISR size needed to commit: min.insync.replicas, or the replication factor if that is less
+ * @param flushMode whether a record must be flushed to count as replicated
+ * @param lastUncleanEpoch the newest leader epoch that began with an unclean election, -1 for none
  * @param renamedEpoch the first leader epoch after the topic was restored under another name, 0 if it never was
  */
 public record PartitionConfiguration(
@@ -33,7 +32,7 @@ public record PartitionConfiguration(
         int lastUncleanEpoch,
         int renamedEpoch) {
 
-    /** Of a topic that has always had its name. */
+    /** Creates the configuration for a topic that was never renamed. */
     public PartitionConfiguration(
             BrokerId self,
             long selfBrokerEpoch,
@@ -99,7 +98,7 @@ public record PartitionConfiguration(
         return leader.isPresent() && leader.get().equals(self) && isOwnLife();
     }
 
-    /** The same while the leader may not lead yet. */
+    /** Returns a copy without a leader, for use while the leader may not lead yet. */
     public PartitionConfiguration withoutLeader() {
         return new PartitionConfiguration(
                 self,
@@ -114,17 +113,17 @@ public record PartitionConfiguration(
                 renamedEpoch);
     }
 
-    /** The replica here is a member, and counted on in neither set. */
+    /** Returns true if the local replica is assigned, but neither in sync nor eligible. */
     public boolean isExpendable() {
         return member(self).filter(own -> !own.inSync() && !own.eligible()).isPresent();
     }
 
-    /** True where the metadata speak of the present life of this process's broker, and it has a replica. */
+    /** Returns true if this broker has a replica, and the metadata has this process's broker epoch for it. */
     public boolean isOwnLife() {
         return member(self).filter(own -> own.brokerEpoch() == selfBrokerEpoch).isPresent();
     }
 
-    /** True where a replica need not have followed since an unclean leader dropped what had been committed. */
+    /** Returns true if a replica may not have followed since an unclean election dropped committed records. */
     boolean mayLackUncleanly(BrokerId replica) {
         return lastUncleanEpoch >= 0
                 && member(replica)

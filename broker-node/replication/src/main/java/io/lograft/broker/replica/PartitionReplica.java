@@ -32,15 +32,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One replica of one partition: takes events, puts effects into an out-list. Owned by: partition loop.
+ * The pure state machine of one partition replica: it takes events and appends effects to a list. Owned by: partition
+ * loop.
  *
- * <p>The shell's contract: deliver one event at a time with the present monotonic time; execute the effects in order
- * before the next event; end each run of events with {@link ReplicaEvent.TurnEnded}; after that ask
- * {@link #nextDeadlineMs} and deliver a {@link ReplicaEvent.Tick} (and TurnEnded) at that time.
+ * <p>The shell must deliver one event at a time with the current monotonic time, and execute the effects in order
+ * before the next event. It ends each series of events with {@link ReplicaEvent.TurnEnded}. It then reads
+ * {@link #nextDeadlineMs}, and delivers a {@link ReplicaEvent.Tick} (and TurnEnded) at that time.
  *
  * <pre>
- *   idle ◀──no leader, or not ours──▶ follower ◀──metadata──▶ leader        (each epoch of leadership a new LeaderRole)
- *     └───────────────────────────────┴──storage failed, invariant broken──┴──▶ failed (for good)
+ *   idle ◀──no leader, or not ours──▶ follower ◀──metadata──▶ leader        (a new LeaderRole for each leader epoch)
+ *     └───────────────────────────────┴──storage failed, invariant broken──┴──▶ failed (permanently)
  * </pre>
  */
 public final class PartitionReplica {
@@ -61,7 +62,7 @@ public final class PartitionReplica {
     private final ReadLease lease;
 
     private long lastFollowNumber;
-    /** The log may say commit once it is flushed up to here; -1 where it says what it should. */
+    /** The offset that must be flushed before the log records flush mode COMMIT; -1 if no such change is pending. */
     private long commitsFrom = -1;
 
     /**
@@ -191,8 +192,8 @@ public final class PartitionReplica {
     }
 
     /**
-     * Nothing may be acknowledged by the page cache before the log says os; and it says commit again only once all is
-     * on the disk that may have been acknowledged so, which from now on is nothing more.
+     * Starts a change of the flush mode. The log must record OS before unflushed records are acknowledged. It records
+     * COMMIT only once everything up to the current log end is flushed.
      */
     private void flushModeChanged(PartitionConfiguration newer, List<ReplicaEffect> effects) {
         commitsFrom = -1;
@@ -396,7 +397,10 @@ public final class PartitionReplica {
         return new FetchVerdict.Committed(highWatermark.offset(), log.firstOffset(), configuration.leaderEpoch());
     }
 
-    /** Answers a request for the latest offset: the high watermark, to be confirmed by a barrier, or "not yet". */
+    /**
+     * Returns the high watermark for a latest-offset request, which a metadata barrier must then confirm. Refuses the
+     * request while a new leader does not know the committed end.
+     */
     public FetchVerdict judgeEnd(int clientLeaderEpoch) {
         FetchVerdict verdict = judgeLeadership(clientLeaderEpoch);
         return verdict instanceof FetchVerdict.Committed && !leader.isEndKnown()
@@ -404,7 +408,10 @@ public final class PartitionReplica {
                 : verdict;
     }
 
-    /** The same for a request that does not need the end: a new leader's high watermark may still be too low. */
+    /**
+     * Checks only that this replica leads in the client's epoch. On a new leader, the returned high watermark may still
+     * be too low.
+     */
     public FetchVerdict judgeLeadership(int clientLeaderEpoch) {
         ErrorCode code = leadershipError(Math.max(clientLeaderEpoch, -1));
         if (code != ErrorCode.NONE) {
@@ -442,7 +449,7 @@ public final class PartitionReplica {
         return follower != null ? follower.nextDeadlineMs() : Long.MAX_VALUE;
     }
 
-    /** Records below are committed. */
+    /** Returns the offset below which all records are committed. */
     public long highWatermark() {
         return highWatermark.offset();
     }
@@ -477,7 +484,7 @@ public final class PartitionReplica {
         return Optional.ofNullable(failure);
     }
 
-    /** The newest configuration heard, empty before the first. */
+    /** Returns the newest configuration, or empty before the first. */
     public Optional<PartitionConfiguration> configuration() {
         return Optional.ofNullable(configuration);
     }

@@ -6,12 +6,12 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * The acks=all requests that wait for the high watermark, in the order of their offsets; recognised retries, which have
- * older offsets, apart. Owned by: partition loop.
+ * The acks=all produce requests that wait for a partition's high watermark, like Kafka's produce purgatory. They are
+ * queued in offset order; duplicates have older offsets and are kept separately. Owned by: partition loop.
  */
 final class PendingRequests {
 
-    /** A request that waits; {@code answered} once it timed out but still stands in the queue. */
+    /** A waiting request. It may stay in the queue after a timeout has completed it. */
     static final class Pending {
         final long requestId;
         final long baseOffset;
@@ -29,7 +29,7 @@ final class PendingRequests {
         }
     }
 
-    /** Takes what becomes of a request. */
+    /** A callback that completes a request. */
     interface Answer {
         void to(Pending pending);
     }
@@ -56,7 +56,7 @@ final class PendingRequests {
         earliestDeadlineMs = Math.min(earliestDeadlineMs, pending.deadlineMs);
     }
 
-    /** Takes back this request if it was added last: the append failed. */
+    /** Removes this request after its append has failed, if it was the last one added. */
     void takeBack(long requestId) {
         Pending last = appended.peekLast();
         if (last != null && last.requestId == requestId) {
@@ -68,7 +68,7 @@ final class PendingRequests {
         return appended.isEmpty() && duplicates.isEmpty();
     }
 
-    /** Answers all that end at or below the high watermark. */
+    /** Completes the requests that end at or below the high watermark. */
     void committed(long highWatermark, Answer answer) {
         Pending head = appended.peekFirst();
         while (head != null && head.nextOffset <= highWatermark) {
@@ -87,7 +87,7 @@ final class PendingRequests {
         }
     }
 
-    /** Answers all whose time is over; their batches stay in the log and may yet be committed. */
+    /** Completes the requests that have timed out. Their batches stay in the log and may still be committed. */
     void expire(long nowMs, Answer answer) {
         long earliest = expire(appended, nowMs, answer);
         earliestDeadlineMs = Math.min(earliest, expire(duplicates, nowMs, answer));
@@ -109,7 +109,7 @@ final class PendingRequests {
         return earliest;
     }
 
-    /** Answers everything. */
+    /** Completes and removes all requests. */
     void drain(Answer answer) {
         appended.forEach(pending -> answerOnce(pending, answer));
         duplicates.forEach(pending -> answerOnce(pending, answer));
@@ -118,7 +118,7 @@ final class PendingRequests {
         earliestDeadlineMs = Long.MAX_VALUE;
     }
 
-    /** When the first of them runs out of time, or earlier; Long.MAX_VALUE for never. */
+    /** Returns a time no later than the earliest deadline, or Long.MAX_VALUE if no request waits. */
     long earliestDeadlineMs() {
         return isEmpty() ? Long.MAX_VALUE : earliestDeadlineMs;
     }

@@ -8,7 +8,7 @@ import io.lograft.record.RecordFault;
 import java.util.List;
 import java.util.Optional;
 
-/** How a produced batch ended. */
+/** The result of producing one batch to a partition: an acknowledgement or a refusal. */
 public sealed interface ProduceOutcome {
 
     /**

@@ -1,11 +1,11 @@
 package io.lograft.broker.replica;
 
 /**
- * Limits how long a follower serves consumers without news from its leader. A follower that is cut off learns neither of
- * new records nor that it has left the in-sync set, so its consumers would wait for ever.
+ * Limits how long a follower serves consumers without a message from its leader. An isolated follower learns neither of
+ * new records nor that it has left the ISR, so its consumers would wait forever.
  *
- * <p>The lease runs only while there are consumers, as only then does the leader of a quiet partition send messages.
- * Owned by: partition loop.
+ * <p>The lease runs only while there are consumers, because only then does the leader of an idle partition send
+ * messages. Owned by: partition loop.
  */
 final class ReadLease {
     /** How many messages a leader sends at least in the time of one lease. */
@@ -27,7 +27,7 @@ final class ReadLease {
         hasReaders = arePresent;
     }
 
-    /** The leader has shown that this replica has all committed records. */
+    /** Renews the lease, after a message from the leader has shown that this replica has all committed records. */
     void renew(long nowMs) {
         startMs = nowMs;
         isExpired = false;

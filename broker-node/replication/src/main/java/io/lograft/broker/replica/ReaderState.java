@@ -1,6 +1,6 @@
 package io.lograft.broker.replica;
 
-/** What a follower tells its leader about consumers. */
+/** Whether a follower serves consumers' fetches, as reported to its leader. */
 public enum ReaderState {
     /** It serves no consumers. Followers of versions that cannot do so count as this. */
     REFUSED,

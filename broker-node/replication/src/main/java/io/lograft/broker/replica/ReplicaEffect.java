@@ -9,15 +9,15 @@ import io.lograft.model.FlushMode;
 import java.util.List;
 
 /**
- * Something that the shell is to do. Effects of one event are executed in their order. Where one fails that touches the
- * log, the rest of the list is dropped and {@link ReplicaEvent.AppendFailed} or {@link ReplicaEvent.StorageFailed} is
- * delivered. Sending on a stream that is gone does nothing.
+ * An action that {@link PartitionReplica} requests from its shell. The effects of one event are executed in order. If
+ * an effect on the log fails, the rest are dropped, and {@link ReplicaEvent.AppendFailed} or
+ * {@link ReplicaEvent.StorageFailed} is delivered. Sending on a closed stream does nothing.
  */
 public sealed interface ReplicaEffect {
     /** Changes the log; only these effects can fail. */
     sealed interface OnLog extends ReplicaEffect {}
 
-    /** Answers a request. */
+    /** Completes a client's request. */
     sealed interface ToClient extends ReplicaEffect {}
 
     /** Concerns a replication stream. */
@@ -44,10 +44,10 @@ public sealed interface ReplicaEffect {
     record TruncateTo(long offset) implements OnLog {}
 
     /**
-     * Drop everything durably; the log starts and ends at this offset then, and knows of producers what the leader
-     * told. The new log start is recorded as after {@link AdvanceLogStart}.
+     * Empty the log durably, restart it at this offset, and load the leader's producer state. The new log start is
+     * recorded as after {@link AdvanceLogStart}.
      *
-     * @param tombstonesGoneBelow what it is filled with may lack tombstones below; to be remembered durably before
+     * @param tombstonesGoneBelow the refilled log may lack tombstones below this offset; must be stored durably first
      */
     record StartOverAt(long offset, Object producers, long tombstonesGoneBelow) implements OnLog {}
 
@@ -64,14 +64,14 @@ public sealed interface ReplicaEffect {
     record RecordFlushMode(FlushMode mode) implements OnLog {}
 
     /**
-     * The high watermark moved: publish it, wake readers. Its checkpoint should not be above the flushed offset, so
-     * that a power cut never makes it a lie.
+     * Publish the new high watermark and wake readers. Its checkpoint should not exceed the flushed offset, so that it
+     * stays valid after a power failure.
      */
     record HighWatermarkChanged(long highWatermark) implements ReplicaEffect {}
 
     // ---- to clients
 
-    /** Answer a request; exactly one for each {@link ReplicaEvent.Produced}, acks=none included. */
+    /** Complete a produce request. There is exactly one for each {@link ReplicaEvent.Produced}, even with acks=none. */
     record Complete(long requestId, ProduceOutcome outcome) implements ToClient {}
 
     /**
@@ -83,7 +83,7 @@ public sealed interface ReplicaEffect {
 
     // ---- from the leader to followers
 
-    /** Accept a Follow; with {@code startOver} add what the log knows of producers from batches below that offset. */
+    /** Accept a Follow. With {@code startOver}, include the producer state from the batches below that offset. */
     record SendFollowing(
             BrokerId follower,
             long streamId,
@@ -100,9 +100,9 @@ public sealed interface ReplicaEffect {
             implements ToPeer {}
 
     /**
-     * Read whole batches from {@code fromOffset}, at most {@code maxBytes} of them but at least one unless
-     * {@code maxBytes} is 0, and send them with the marks; then deliver {@link ReplicaEvent.Sent}. With
-     * {@code maxBytes} 0 only the marks are sent. On a full stream nothing is sent, and Sent says so.
+     * Send whole batches from {@code fromOffset} with the high watermark and log start, then deliver
+     * {@link ReplicaEvent.Sent}. Send up to {@code maxBytes}, but at least one batch; if {@code maxBytes} is 0, send
+     * only the two offsets. If the stream is full, send nothing and report that in Sent.
      */
     record AppendTo(
             BrokerId follower,
@@ -126,7 +126,7 @@ public sealed interface ReplicaEffect {
     /** The replica no longer needs the streams to this broker. */
     record DisconnectFrom(BrokerId leader) implements ToPeer {}
 
-    /** Ask the leader to follow it from the log end. */
+    /** Request replication from the leader, starting at the local log end. */
     record SendFollow(
             BrokerId leader,
             long streamId,
@@ -138,7 +138,7 @@ public sealed interface ReplicaEffect {
             long refilledBelow)
             implements ToPeer {}
 
-    /** Tell the leader how far the replica is. */
+    /** Report the replica's progress to the leader. */
     record SendAck(
             BrokerId leader,
             long streamId,
@@ -157,19 +157,19 @@ public sealed interface ReplicaEffect {
     // ---- about transactions
 
     /**
-     * Ask the producer's coordinator, then deliver {@link ReplicaEvent.CoordinatorAnswered}. The leader epoch and the id
-     * in a question only make it differ from all earlier ones.
+     * Send a request to the producer's transaction coordinator, then deliver {@link ReplicaEvent.CoordinatorAnswered}.
+     * The leader epoch and id only make each request unique.
      */
     sealed interface Ask extends OfTransaction {
         ProducerEpoch producer();
     }
 
-    /** May this partition take the producer's batches? */
+    /** Request permission for this partition to append the producer's batches. */
     record AskAdmission(
             int leaderEpoch, long id, ProducerEpoch producer, TransactionalWrite.Records records, int lastMarkerNumber)
             implements Ask {}
 
-    /** Will a marker come for the transaction that begins at {@code openOffset}? */
+    /** Query whether a marker will be sent for the transaction that begins at {@code openOffset}. */
     record AskOutcome(int leaderEpoch, long id, ProducerEpoch producer, int lastMarkerNumber, long openOffset)
             implements Ask {}
 
@@ -190,6 +190,6 @@ public sealed interface ReplicaEffect {
     /** Ask the controller to give leadership to another live member of the in-sync or the eligible set. */
     record RequestHandOver(int leaderEpoch, String reason) implements ToController {}
 
-    /** An invariant is broken: stop this replica, loudly; delete nothing. */
+    /** Stop this replica and log the broken invariant. Delete nothing. */
     record FailReplica(String reason) implements ToController {}
 }

@@ -12,15 +12,15 @@ import io.lograft.record.SentSequences;
 import java.util.List;
 
 /**
- * Something that a replica is told. The shell delivers events one at a time, executes the effects of each in order
- * before the next, and ends each run of events that it had at hand with {@link TurnEnded}.
+ * An input of {@link PartitionReplica}. The shell delivers events one at a time, and executes each one's effects in
+ * order before the next. When no more are ready, it delivers {@link TurnEnded}.
  */
 public sealed interface ReplicaEvent {
 
-    /** Means something only while the replica leads; dropped otherwise. */
+    /** An event that is ignored unless the replica is the leader. */
     sealed interface ToLeader extends ReplicaEvent {}
 
-    /** Means something only while the replica follows; dropped otherwise. */
+    /** An event that is ignored unless the replica is a follower. */
     sealed interface ToFollower extends ReplicaEvent {}
 
     // ---- from metadata, disk and clock
@@ -56,7 +56,7 @@ public sealed interface ReplicaEvent {
         }
     }
 
-    /** The log of an idle replica was emptied, to go on from what remote storage has. */
+    /** The log of an idle replica was emptied, to continue from the records in remote storage. */
     record LogReplaced() implements ReplicaEvent {}
 
     /** The replica's directory failed: nothing more is written, read or promised. */
@@ -90,7 +90,7 @@ public sealed interface ReplicaEvent {
             long atOffset,
             TransactionalWrite transaction)
             implements ReplicaEvent {
-        /** Instead of an offset: the batch is a new one. */
+        /** The value of {@code atOffset} for a batch that may get any offset. */
         public static final long AT_LOG_END = -1;
 
         /** A batch that belongs to no transaction. */
@@ -105,7 +105,7 @@ public sealed interface ReplicaEvent {
             this(requestId, header, acks, deadlineMs, clientLeaderEpoch, sequences, atOffset, null);
         }
 
-        /** A new batch. */
+        /** Creates the event for a non-transactional batch that is appended at the log end. */
         public Produced(
                 long requestId,
                 BatchHeader header,
@@ -116,7 +116,7 @@ public sealed interface ReplicaEvent {
             this(requestId, header, acks, deadlineMs, clientLeaderEpoch, sequences, AT_LOG_END);
         }
 
-        /** Of a client that said nothing beside the batch. */
+        /** Creates the event for a batch that was sent without additional sequence information. */
         public Produced(long requestId, BatchHeader header, RequiredAcks acks, long deadlineMs, int clientLeaderEpoch) {
             this(requestId, header, acks, deadlineMs, clientLeaderEpoch, SentSequences.NONE);
         }
@@ -137,17 +137,17 @@ public sealed interface ReplicaEvent {
     /** Consumers have begun to read from this replica as a follower, or the last of them has left. */
     record ReadersChanged(boolean arePresent) implements ReplicaEvent {}
 
-    /** Retention wants the log to start here; nothing above the high watermark goes, whatever it wants. */
+    /** Retention allows the log start to advance to this offset. It is still limited to the high watermark. */
     record RetentionDue(long logStartOffset) implements ToLeader {}
 
-    /** A new log start is on the disk for good; {@link ReplicaLog#recordedLogStartOffset} has moved. */
+    /** A new log start is durable, so {@link ReplicaLog#recordedLogStartOffset} has moved. */
     record LogStartRecorded() implements ReplicaEvent {
         public static final LogStartRecorded INSTANCE = new LogStartRecorded();
     }
 
     // ---- on the leader's side, about transactions
 
-    /** The answer to a question; exactly one for each. */
+    /** The transaction coordinator's reply. There is exactly one for each request. */
     record CoordinatorAnswered(ReplicaEffect.Ask question, TransactionReply reply) implements ToLeader {}
 
     /** Follows {@link ReplicaEffect.ResumeParked}. */
@@ -177,9 +177,9 @@ public sealed interface ReplicaEvent {
             implements ReplicaEvent {}
 
     /**
-     * A follower tells how far it is.
+     * A follower reports its progress.
      *
-     * @param recordedLogStart where its log starts, as far as that is on its disk for good
+     * @param recordedLogStart its durable log start offset
      */
     record FollowerAcked(
             BrokerId follower,
@@ -192,7 +192,7 @@ public sealed interface ReplicaEvent {
             long recordedLogStart,
             ReaderState readers)
             implements ToLeader {
-        /** Of a follower that serves no consumers. */
+        /** Creates the event for a follower that serves no consumers. */
         public FollowerAcked(
                 BrokerId follower,
                 long streamId,
@@ -265,12 +265,12 @@ public sealed interface ReplicaEvent {
     record FollowRefusedReceived(long streamId, long number, ErrorCode code, String message) implements ToFollower {}
 
     /**
-     * The leader pushes batches, or only marks.
+     * The leader pushes batches, or only its high watermark and log start.
      *
      * @param fromOffset the follower's log end before the batches
-     * @param nextOffset offset after the last batch; {@code fromOffset} where there are none
-     * @param payload the batches, opaque to the core; handed back in {@link ReplicaEffect.AppendReplicated} or dropped,
-     *     but not kept: their memory is used again. Null where there are none
+     * @param nextOffset the offset after the last batch; {@code fromOffset} if there are none
+     * @param payload the batches, opaque to the core, or null. They are passed on in
+     *     {@link ReplicaEffect.AppendReplicated} or dropped, but never kept, because their memory is reused.
      */
     record AppendReceived(
             long streamId,

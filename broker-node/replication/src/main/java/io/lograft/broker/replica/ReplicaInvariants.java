@@ -4,9 +4,9 @@ import io.lograft.broker.invariant.Check;
 import io.lograft.model.FlushMode;
 
 /**
- * Checks what a replica has decided, before the shell carries it out. The roles keep these rules by their own logic.
- * This second look turns a bug in them, or a log that changed behind their back, into a stopped replica instead of lost
- * records. Each check compares a few numbers and allocates nothing. Owned by: partition loop.
+ * Checks a replica's effects against the replication invariants before the shell executes them. The leader and follower
+ * logic should already satisfy them. The check turns a bug, or an unexpected change of the log, into a stopped replica
+ * instead of lost records. Each check compares a few numbers and allocates nothing. Owned by: partition loop.
  */
 final class ReplicaInvariants {
     private final ReplicaLog log;

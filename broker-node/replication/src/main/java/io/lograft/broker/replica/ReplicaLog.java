@@ -10,18 +10,18 @@ import io.lograft.record.SentSequences;
 import java.util.List;
 
 /**
- * A replica's read-only view of its log. Read-only: the replica changes its log through effects alone, and as the shell
- * executes those in order before it delivers the next event, the answers here are always current.
+ * The read-only view that the replica state machine has of its log. The replica changes the log only through effects,
+ * which the shell executes before the next event, so the view is always current.
  */
 public interface ReplicaLog {
 
     /** First offset that is kept. */
     long logStartOffset();
 
-    /** The log start, as far as it is on disk for good: after a restart the log does not start below. */
+    /** Returns the durable log start offset. After a restart, the log does not start below it. */
     long recordedLogStartOffset();
 
-    /** What clients may read from remote storage. Replication never looks at it. */
+    /** Returns the range that clients may read from remote storage. Replication ignores it. */
     default RemoteSpan remote() {
         return RemoteSpan.NONE;
     }
@@ -34,7 +34,7 @@ public interface ReplicaLog {
     /** Offset of the next record to be appended. */
     long logEndOffset();
 
-    /** Everything below is on disk for good; at most the log end. */
+    /** Returns the offset below which all records are durable. It is at most the log end. */
     long flushedOffset();
 
     /** The epochs that have records in the log, ascending, each with its first offset; from the batches themselves. */
@@ -50,8 +50,8 @@ public interface ReplicaLog {
     FlushMode flushMode();
 
     /**
-     * Compaction may have removed tombstones below this offset, for good. A follower that ends before may have what
-     * they deleted, and would never hear of it.
+     * Returns the offset below which compaction may have removed tombstones. A follower that ends below it may have
+     * records whose deletion it would never see.
      */
     default long tombstonesGoneBelow() {
         return 0;
@@ -62,20 +62,20 @@ public interface ReplicaLog {
         return 0;
     }
 
-    /** Below this each key has its last record only: what tombstones there deleted is gone, for good. */
+    /** Returns the offset below which each key has only its last record, and records deleted by tombstones are gone. */
     default long compactedBelow() {
         return 0;
     }
 
     /**
-     * True where batches below the log start were lost before they were deleted, and with them what they told of
-     * producers: who leads with such a log cannot tell a retry of them from a gap.
+     * Returns true if batches below the log start were lost, together with their producer state. A leader with such a
+     * log cannot distinguish a retry of them from a sequence gap.
      */
     default boolean hasLostProducers() {
         return false;
     }
 
-    /** Where a producer stands at the log end: its epoch, its last marker and its open transaction. */
+    /** Returns a producer's epoch, last marker and open transaction at the log end. */
     default ProducerStatus producer(long producerId) {
         return ProducerStatus.unknown(producerId);
     }

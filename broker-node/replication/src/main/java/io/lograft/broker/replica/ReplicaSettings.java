@@ -1,19 +1,18 @@
 package io.lograft.broker.replica;
 
 /**
- * The limits and times of replication.
+ * The timeouts and limits of replication.
  *
- * @param lagTimeMaxMs a follower that has not reached the leader's log end for so long leaves the in-sync set
+ * @param lagTimeMaxMs a follower that has not reached the leader's log end for this long leaves the ISR
  *     ({@code replica.lag.time.max.ms})
- * @param streamlessTimeMaxMs the same for a follower that has no stream to the leader
- * @param windowBytes how much is sent to a follower beyond what it has acknowledged
- * @param appendBytesMax greatest size of one {@link ReplicaEffect.AppendTo}
- * @param pendingRequestsMax how many acks=all requests may wait for the high watermark; more are answered BUSY
- * @param proposalRetryMs after so long without a change of the partition the wanted in-sync set is computed again, and
- *     proposed if it is another one; the same one is proposed again after pauses of this, doubled up to
- *     {@code lagTimeMaxMs}
- * @param followRetryMs pause before a refused Follow is sent again; doubles up to {@code lagTimeMaxMs}. Short, because
- *     a follower often hears of a new epoch some moments before its leader does, and writes wait for it meanwhile
+ * @param streamlessTimeMaxMs a follower without a stream to the leader leaves the ISR after this time
+ * @param windowBytes the most unacknowledged bytes in flight to a follower
+ * @param appendBytesMax the maximum size of one {@link ReplicaEffect.AppendTo}
+ * @param pendingRequestsMax how many acks=all requests may wait for the high watermark; more are refused with BUSY
+ * @param proposalRetryMs how long an ISR proposal is pending before it is recomputed; an unchanged one is repeated with
+ *     this backoff, doubled up to {@code lagTimeMaxMs}
+ * @param followRetryMs the backoff after a refused Follow, doubled up to {@code lagTimeMaxMs}. It is short, because a
+ *     follower often learns of a new epoch just before its leader, and writes wait meanwhile.
  * @param readsFromFollowers followers serve the consumers of their rack ({@code replica.selector=rack})
  */
 public record ReplicaSettings(
@@ -38,7 +37,7 @@ public record ReplicaSettings(
         requirePositive("followRetryMs", followRetryMs);
     }
 
-    /** Only leaders serve consumers. */
+    /** Creates settings in which only leaders serve consumers. */
     public ReplicaSettings(
             long lagTimeMaxMs,
             long streamlessTimeMaxMs,

@@ -1,11 +1,11 @@
 package io.lograft.broker.replica;
 
-/** When a produced batch is answered. */
+/** The producer's {@code acks} setting, which determines when a batch is acknowledged. */
 public enum RequiredAcks {
     /** Once it is committed. */
     ALL,
     /** Once it is in the leader's log. */
     LEADER,
-    /** As {@link #LEADER} for the core; the shell sends no answer unless the batch was refused. */
+    /** Like {@link #LEADER} in the core, but the shell responds only if the batch is refused. */
     NONE
 }

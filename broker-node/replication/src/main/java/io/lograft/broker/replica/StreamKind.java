@@ -1,6 +1,6 @@
 package io.lograft.broker.replica;
 
-/** The two streams between a follower's and a leader's broker. */
+/** Identifies one of the two replication streams between a follower's broker and a leader's broker. */
 public enum StreamKind {
     /** For replicas in the in-sync set or close to it. */
     IN_SYNC,

@@ -24,10 +24,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Changes users, rights and quotas for authorized callers, whatever their protocol. Safe for use by several threads.
+ * Changes users, ACLs and quotas for authorized callers of any protocol, and writes the changes to the audit log.
+ * Thread-safe.
  */
 public record AccessChanges(CommandSubmitter controller) {
-    /** Where rules would be stored and have no effect. */
+    /** The failure returned in an open cluster, where users and ACLs would have no effect. */
     public static final Failure DISABLED = new Failure(
             ErrorCode.SECURITY_DISABLED,
             "this broker is open to all, so users and ACLs would have no effect; run \"lograft security init\" and set security.dir first");
@@ -79,12 +80,12 @@ public record AccessChanges(CommandSubmitter controller) {
             return refused(tooNew.get());
         }
         Audit audit = gatekeeper.audit();
-        // A broker may die between the commit and its answer, so a line is written before the change is submitted.
+        // A broker may crash between the commit and the reply, so the request is logged before it is submitted.
         audit(audit, who, change, "requested");
         return audit.whenWritten()
                 .thenCompose(written -> controller.submit(command))
                 .thenApply(reply -> {
-                    // Failures too: a change whose answer was lost may have been made.
+                    // Failures are logged too, because a change whose reply was lost may have been applied.
                     audit(
                             audit,
                             who,
@@ -95,8 +96,9 @@ public record AccessChanges(CommandSubmitter controller) {
     }
 
     /**
-     * Lograft's own tools store a hash of one password for each mechanism. If Kafka's tool replaces only one of them,
-     * the others are removed, or the old password would still sign in.
+     * Returns the password hashes that a change makes obsolete. Lograft's tools store one password's hash for each
+     * mechanism. If Kafka's tool replaces only one, the others must be removed, or the old password would still
+     * authenticate.
      */
     private static Stream<StoredPassword> outdatedBy(List<? extends AccessEntry> put, Rights rights) {
         Set<String> replaced = put.stream().map(AccessEntry::key).collect(Collectors.toSet());
@@ -136,7 +138,7 @@ public record AccessChanges(CommandSubmitter controller) {
                         : Optional.empty());
     }
 
-    /** Why this caller can change no user and no ACL, whatever their rights. */
+    /** Returns the reason, if any, why this caller cannot change users or ACLs regardless of permissions. */
     public static Optional<Failure> refusalOf(Caller caller) {
         if (caller.gatekeeper().mode() == SecurityMode.OPEN) {
             return Optional.of(DISABLED);

@@ -9,7 +9,7 @@ import java.util.Optional;
 /** This broker's current view of the cluster. Safe for use by several threads. */
 public interface ClusterState {
 
-    /** The broker that answers. */
+    /** Returns the local broker's id. */
     BrokerId self();
 
     /** The newest metadata here. */

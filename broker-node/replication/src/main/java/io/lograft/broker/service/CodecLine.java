@@ -9,11 +9,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * The batches of one client that are checked on its codec loop. They leave in the order in which they came, also while
- * the first one waits for the schema registry.
+ * Queues one client's produced batches for validation on its codec loop. It preserves their order, even while the first
+ * waits for the schema registry.
  */
 final class CodecLine {
-    /** What a batch knows of the registry's newest changes. */
+    /** How current this broker's schemas are for a batch. */
     enum Schemas {
         PERHAPS_OUTDATED,
         /** This broker has read the registry to its end since the batch arrived. */
@@ -31,7 +31,10 @@ final class CodecLine {
     private final Supplier<CompletableFuture<Void>> catchUp;
     private final Flushable answers;
 
-    /** Owned by: the loop. Not empty only while the registry is read. The fronts limit a client's unanswered batches. */
+    /**
+     * Non-empty only while the registry is being read. The fronts bound it by limiting a client's batches in flight.
+     * Owned by: the loop.
+     */
     private final Queue<Check> waiting = new ArrayDeque<>();
 
     private final AtomicInteger unfinishedCount = new AtomicInteger();
@@ -42,12 +45,15 @@ final class CodecLine {
         this.answers = answers;
     }
 
-    /** If so, a batch may be checked at once without overtaking another. For the thread that adds batches. */
+    /**
+     * Returns true if no batch is queued, so that the next may be validated at once without reordering. Called by the
+     * thread that adds batches.
+     */
     boolean isEmpty() {
         return unfinishedCount.get() == 0;
     }
 
-    /** False if the loop is overloaded. */
+    /** Queues a batch's validation. Returns false if the loop is overloaded. */
     boolean tryAdd(Check check) {
         unfinishedCount.incrementAndGet();
         boolean isTaken = loop.tryExecute(() -> {
@@ -62,7 +68,10 @@ final class CodecLine {
         return isTaken;
     }
 
-    /** The outcome of a read holds only for the batches that had arrived when it began. */
+    /**
+     * Validates queued batches until one must wait. The outcome of a registry read applies only to batches that arrived
+     * before it began.
+     */
     private void advance(int coveredCount, Schemas ofCovered) {
         for (int index = 0; !waiting.isEmpty(); index++) {
             if (!waiting.element().tryFinish(index < coveredCount ? ofCovered : Schemas.PERHAPS_OUTDATED)) {

@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Collects the commands of one request about many topics, and has the controller carry them out together. No reply
- * comes before one of the methods that end the batch is called. For one thread, and for one request.
+ * Collects the metadata commands of one request for many topics, and sends them to the controller together. No reply
+ * completes until a method that ends the batch is called. Used by one thread, for one request.
  */
 public final class CommandBatch implements CommandSubmitter {
-    /** One request creates no more partitions, as in Kafka: each of them costs brokers files and memory. */
+    /** The most partitions that one request may create, as in Kafka. Each costs the brokers files and memory. */
     public static final int NEW_PARTITIONS_MAX = TopicRules.PARTITIONS_MAX;
 
     /** Brokers send no heartbeat while they apply an entry of the log, so an entry must not keep them for long. */
@@ -26,7 +26,7 @@ public final class CommandBatch implements CommandSubmitter {
     /** Half of what an entry of the log may take. */
     private static final int BYTES_MAX = 256 << 10;
 
-    /** Commands that are under way at a time in a cluster whose metadata version has no command for several. */
+    /** The most commands in flight if the metadata version has no batched command. */
     static final int SINGLES_MAX = 64;
 
     private record Change(MetadataCommand command, CompletableFuture<CommandReply> reply) {}
@@ -35,7 +35,7 @@ public final class CommandBatch implements CommandSubmitter {
     private final CommandSubmitter controller;
     private final List<Change> changes = new ArrayList<>();
 
-    /** {@code image}: this broker's, as the request arrives. */
+    /** Creates an empty batch. {@code image} is this broker's metadata when the request arrives. */
     public CommandBatch(ClusterImage image, CommandSubmitter controller) {
         this.image = image;
         this.controller = controller;
@@ -94,7 +94,10 @@ public final class CommandBatch implements CommandSubmitter {
         return true;
     }
 
-    /** A command that is refused for its own count or name creates none, and keeps its own refusal. */
+    /**
+     * Returns how many partitions a command creates. That is 0 if its count or name is invalid, so that it gets its
+     * specific error.
+     */
     private int newPartitions(MetadataCommand command) {
         return switch (command) {
             case MetadataCommand.CreateTopic create ->
@@ -122,7 +125,7 @@ public final class CommandBatch implements CommandSubmitter {
         return partitionCount > 0 && partitionCount <= TopicRules.PARTITIONS_MAX;
     }
 
-    /** One turn after the other, so that a large request leaves room at the controller for other calls. */
+    /** Sends one chunk at a time, so that a large request does not crowd out other calls to the controller. */
     private void sendInTurns(List<Change> all) {
         boolean areJoined = image.supports(Feature.BATCHED_TOPIC_CHANGES);
         CompletableFuture<Void> before = CompletableFuture.completedFuture(null);

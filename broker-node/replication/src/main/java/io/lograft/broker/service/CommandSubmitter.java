@@ -4,7 +4,7 @@ import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import java.util.concurrent.CompletableFuture;
 
-/** The way to the controller. Safe for use by several threads. */
+/** Submits metadata commands to the controller. Thread-safe. */
 public interface CommandSubmitter {
 
     /**
@@ -13,7 +13,10 @@ public interface CommandSubmitter {
      */
     CompletableFuture<CommandReply> submit(MetadataCommand command);
 
-    /** The way for commands that go through another submitter instead. A submitter that checks them goes on doing so. */
+    /**
+     * Returns a submitter that sends commands through {@code other} instead. A submitter that checks commands keeps
+     * doing so.
+     */
     default CommandSubmitter redirectedTo(CommandSubmitter other) {
         return other;
     }

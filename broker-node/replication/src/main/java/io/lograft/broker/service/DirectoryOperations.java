@@ -8,10 +8,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The log directories of this broker. Any thread; nothing blocks. */
+/**
+ * Admin operations on this broker's log directories: describing them, and moving replicas between them. Thread-safe and
+ * non-blocking.
+ */
 public interface DirectoryOperations {
 
-    /** How a directory is. */
+    /** The state of a log directory. */
     enum State {
         ONLINE,
         FULL,
@@ -34,7 +37,7 @@ public interface DirectoryOperations {
             long usableBytes,
             long totalBytes,
             long reservedBytes) {
-        /** On a disk of which all is used or usable. */
+        /** Describes a directory on a disk without reserved bytes. */
         public Directory(
                 String path,
                 String id,
@@ -59,7 +62,7 @@ public interface DirectoryOperations {
         FAILED
     }
 
-    /** A replica on its way from one directory to another. */
+    /** A replica's move from one log directory to another. */
     record Move(
             TopicPartition partition,
             String from,
@@ -69,12 +72,12 @@ public interface DirectoryOperations {
             long totalBytes,
             Optional<CommandReply> failure) {}
 
-    /** All that are configured. */
+    /** Describes all configured log directories. */
     CompletableFuture<List<Directory>> directories();
 
     /** The running moves and the latest finished ones. */
     List<Move> moves();
 
-    /** Begins a move; refused where it makes no sense. */
+    /** Starts a move, or refuses an invalid one. */
     CompletableFuture<CommandReply> move(TopicPartition partition, String directory);
 }

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Deletes the oldest records of partitions that this broker leads. Safe for use by several threads. */
+/** Serves delete-records requests for the partitions that this broker leads. Thread-safe. */
 public final class LeaderDeletions {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderDeletions.class);
 

@@ -5,12 +5,12 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.util.Optional;
 
-/** The leaders of partitions, as this broker knows them. Safe for use by several threads. */
+/** Looks up partitions' leaders and leader epochs in this broker's metadata. Thread-safe. */
 public interface Leaderships {
 
     /**
-     * Why a call about this partition cannot be served by a broker that has no replica of it, or leads it no more, with
-     * the current leader and its epoch.
+     * Returns the error for a request to a partition that this broker does not host or lead, with the current leader
+     * and epoch.
      */
     Absence absence(PartitionId partition);
 
@@ -25,7 +25,7 @@ public interface Leaderships {
     }
 
     /**
-     * A partition that this broker has no replica of.
+     * The error for a partition that this broker cannot serve, with a leader hint.
      *
      * @param code UNKNOWN_TOPIC, UNKNOWN_PARTITION or NOT_LEADER
      */

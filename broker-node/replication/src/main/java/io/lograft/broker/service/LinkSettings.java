@@ -17,8 +17,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The link of a topic, as settings that are shown and cannot be changed. A mirror in another cluster reads them, to
- * recognize a circle and to find the way back. Pure.
+ * Encodes a topic's link to its mirror source as read-only topic settings, and parses them. A mirror in another cluster
+ * reads them to detect cycles and to fail back. Pure.
  */
 public final class LinkSettings {
     private static final String NAME = "mirror.name";
@@ -28,7 +28,7 @@ public final class LinkSettings {
     private static final String END_OFFSETS = "mirror.end.offsets";
     private static final String FAILED_PARTITIONS = "mirror.failed.partitions";
 
-    /** The oldest time of all partitions. */
+    /** The oldest caught-up time of all partitions. */
     private static final String CAUGHT_UP = "mirror.caught.up.ms";
 
     /** The bounds of each partition's gaps, with semicolons between the partitions. */
@@ -36,7 +36,7 @@ public final class LinkSettings {
 
     private LinkSettings() {}
 
-    /** Empty for a topic that was never mirrored, and has no gaps. */
+    /** Returns the settings for a topic. There are none if it was never mirrored and has no offset gaps. */
     public static SortedMap<String, String> of(ClusterImage image, TopicId topic) {
         SortedMap<String, String> settings = new TreeMap<>();
         image.mirrors().link(topic).ifPresent(link -> {
@@ -57,7 +57,7 @@ public final class LinkSettings {
                 .map(found -> found.growth().offsetGaps().stream()
                         .map(gaps -> text(gaps.bounds()))
                         .collect(Collectors.joining(";")))
-                // Kafka's protocol has no longer strings.
+                // Kafka's protocol cannot carry longer strings.
                 .filter(gaps -> gaps.length() <= Short.MAX_VALUE)
                 .ifPresent(gaps -> settings.put(GAPS, gaps));
         settings.values().removeIf(String::isEmpty);

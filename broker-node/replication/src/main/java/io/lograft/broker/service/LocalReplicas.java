@@ -50,7 +50,7 @@ public final class LocalReplicas {
         this.leaderships = leaderships;
     }
 
-    /** Empty if this broker has no replica of the partition. */
+    /** Returns the bounds and size of the local replica, or empty if there is none. */
     public Optional<Extent> extent(PartitionId id) {
         return partitions
                 .find(id)
@@ -58,12 +58,12 @@ public final class LocalReplicas {
                 .map(log -> new Extent(log.logStartOffset(), log.logEndOffset(), log.sizeBytes()));
     }
 
-    /** Empty if this broker does not lead the partition. */
+    /** Describes the partition, or returns empty if this broker does not lead it. */
     public Optional<Leader> leader(PartitionId id) {
         return partitions.find(id).flatMap(LocalReplicas::asLeader);
     }
 
-    /** Empty if this broker has no replica of the partition, or it has no manifest. */
+    /** Returns the uploaded range, or empty if there is no local replica or no manifest. */
     public Optional<Uploaded> uploaded(PartitionId id) {
         return partitions.find(id).flatMap(partition -> {
             RemoteSpec remote = partition.remote().spec();
@@ -100,7 +100,7 @@ public final class LocalReplicas {
                 partition.gaps()));
     }
 
-    /** Completes on any thread, and never exceptionally. */
+    /** Lists the local replica's producers. The future completes normally, on any thread. */
     public CompletableFuture<KnownProducers> producers(PartitionId id) {
         CompletableFuture<KnownProducers> known = new CompletableFuture<>();
         Optional<PartitionRuntime> replica = partitions.find(id);

@@ -14,8 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Lets requests wait for the replicas that the metadata have just made leaders. Clients hear of a leader before it has
- * opened its log, and sometimes before it has heard of it itself. Not all clients retry. Safe for use by several threads.
+ * Tracks local replicas that have been elected leader but are still opening, and lets requests wait for them. Clients
+ * may learn of a leader before its log is open, or even before its broker does, and not all clients retry. Thread-safe.
  */
 public final class NewLeaders implements LeaderWaits, PartitionRegistry.Watcher {
     /** A replica that takes longer may never open, so later requests do not wait for it in the same leader epoch. */
@@ -43,7 +43,7 @@ public final class NewLeaders implements LeaderWaits, PartitionRegistry.Watcher 
         this.timers = timers;
     }
 
-    /** To be called before the first replica runs. */
+    /** Creates the tracker and attaches it to the registry. Must be called before the first replica runs. */
     public static NewLeaders attach(
             ClusterState state, PartitionRegistry registry, LeadershipBarrier barrier, EventLoop timers) {
         NewLeaders leaders = new NewLeaders(state, registry, barrier, timers);

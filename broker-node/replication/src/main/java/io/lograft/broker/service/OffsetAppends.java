@@ -24,9 +24,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Takes batches of another log into the partitions that this broker leads, at the offsets that they have. The leader
- * appends a request only where the log ends at its first offset, and the first refusal ends the request. Safe for use
- * by several threads.
+ * Appends batches copied from another log to the partitions that this broker leads, keeping their offsets. A request is
+ * appended only if its first offset equals the log end, and stops at the first refused batch. Thread-safe.
  */
 public final class OffsetAppends {
     /** More batches in one request are refused. */
@@ -37,15 +36,15 @@ public final class OffsetAppends {
     private final ProduceIntake.Environment environment;
     private final AtomicInteger count = new AtomicInteger();
 
-    /** Serves from these replicas. */
+    /** Creates an appender for the replicas of this environment. */
     public OffsetAppends(ProduceIntake.Environment environment) {
         this.environment = environment;
     }
 
     /**
-     * Some batches, as they came.
+     * A request with unvalidated batches.
      *
-     * @param batches taken over by the partition
+     * @param batches the partition takes ownership of this buffer
      * @param clientLeaderEpoch the leader epoch that the client knows, -1 for no check
      */
     public record Request(PartitionId partition, ByteBuffer batches, int clientLeaderEpoch, long timeoutMs) {}
@@ -56,7 +55,7 @@ public final class OffsetAppends {
     /** How a request ended. */
     public sealed interface Outcome {}
 
-    /** All batches are committed; the log went on at this offset. */
+    /** All batches are committed, and this is the offset after them. */
     public record Appended(long nextOffset) implements Outcome {}
 
     /** A batch was refused, and with it those behind it; the ones before may be in the log. */
@@ -126,7 +125,7 @@ public final class OffsetAppends {
         }
     }
 
-    /** Finds the batches; empty where all are sound and follow each other. */
+    /** Splits and validates the batches. Returns the first fault, or empty if all are valid and contiguous. */
     private static Optional<BatchFault> check(ByteBuffer bytes, List<RecordBatch> batches) {
         BatchReader reader = BatchReader.over(bytes);
         while (reader.advance()) {
@@ -166,7 +165,7 @@ public final class OffsetAppends {
         @GuardedBy("this")
         private int awaited;
 
-        /** The first one is the reason of those behind it; null while there is none. */
+        /** The first refusal, which causes the later ones; null if there is none. */
         @GuardedBy("this")
         private ProduceOutcome.Refused refusal;
 

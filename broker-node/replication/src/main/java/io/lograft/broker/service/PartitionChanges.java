@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Elects leaders, moves replicas and forgets brokers on behalf of administrators. A refusal comes in the reply, never as an exception.
- * Safe for use by several threads.
+ * Serves admin requests to elect leaders, reassign partitions and unregister brokers. Errors are returned in the reply,
+ * never thrown. Thread-safe.
  */
 public final class PartitionChanges {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionChanges.class);
@@ -43,9 +43,9 @@ public final class PartitionChanges {
     private final PolicyGuard policies;
 
     /**
-     * Where a partition is to have its replicas.
+     * The desired replicas of a partition.
      *
-     * @param replicas broker ids, that of the preferred leader first; none to end a move that is under way
+     * @param replicas broker ids, preferred leader first; empty to cancel a running reassignment
      */
     public record Target(String topic, int partition, List<Integer> replicas) {}
 
@@ -76,14 +76,14 @@ public final class PartitionChanges {
         this.controller = controller;
     }
 
-    /** The same elections as parts of one request: their replies come after the batch has ended. */
+    /** Returns a copy that adds its elections to the batch. Their replies complete after the batch has ended. */
     public PartitionChanges in(CommandBatch batch) {
         return new PartitionChanges(state, batch, policies);
     }
 
     // ---- elections
 
-    /** {@code numbers}: the partitions, all of the topic where it is empty. */
+    /** Elects leaders for these partitions of a topic, or for all if {@code numbers} is empty. */
     public CompletableFuture<Outcome> elect(String topicName, List<Integer> numbers, ElectionKind election) {
         Optional<TopicImage> topic = state.image().hostedTopic(topicName);
         if (topic.isEmpty()) {
@@ -126,7 +126,10 @@ public final class PartitionChanges {
 
     // ---- replicas
 
-    /** {@code throttleBytesPerSecond}: the most that a leader sends to replicas that are added; 0 for no limit. */
+    /**
+     * Reassigns partitions. {@code throttleBytesPerSecond} limits what a leader sends to added replicas; 0 means no
+     * limit.
+     */
     public CompletableFuture<Outcome> reassign(
             List<Target> targets, long throttleBytesPerSecond, boolean validateOnly) {
         Optional<String> fault = fault(targets, throttleBytesPerSecond);
@@ -228,7 +231,7 @@ public final class PartitionChanges {
         return "no topic has the name '" + TopicRules.abbreviate(topic) + "'";
     }
 
-    /** The controller's replies where {@code asked} has none yet. */
+    /** Merges the controller's replies with the refusals that were decided locally. */
     private static Outcome outcome(Map<TopicPartition, Optional<CommandReply>> asked, CommandReply reply) {
         if (!reply.isOk() || !(reply.result() instanceof CommandReply.Parts parts)) {
             return new Outcome(reply, Map.of());

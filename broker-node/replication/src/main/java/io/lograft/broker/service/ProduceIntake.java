@@ -35,19 +35,19 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Takes the batches of one client into the partitions that this broker leads. They are checked here; compressed ones on
- * a loop of their own, as that takes long. Batches keep their order: where one is being checked, or waits for the
- * schema registry, the next ones wait behind it.
+ * Validates one client's produced batches, and dispatches them to the partitions that this broker leads. Compressed
+ * batches take longer, and are validated on a codec loop. The order is preserved: later batches wait behind one that is
+ * being validated or waits for the schema registry.
  *
- * <p>{@link #accept} is for one thread at a time.
+ * <p>{@link #accept} must be called by one thread at a time.
  */
 public final class ProduceIntake {
 
     /**
-     * The parts that all intakes of a broker share.
+     * The components that all dispatchers of a broker share.
      *
-     * @param codecs where batches are decompressed and compressed; each client has one of the loops
-     * @param schemas asked only for topics with schema validation
+     * @param codecs the loops that decompress and compress batches; each client uses one
+     * @param schemas used only for topics with schema validation
      */
     public record Environment(
             PartitionRegistry partitions,
@@ -92,7 +92,7 @@ public final class ProduceIntake {
             this(partition, bytes, acks, timeoutMs, clientLeaderEpoch, sequences, producerUser, Optional.empty());
         }
 
-        /** The same batch in a request that names a transactional id. */
+        /** Returns a copy of this batch with a transactional id. */
         public Batch inTransaction(String transactionalId, TransactionFlow flow) {
             return new Batch(
                     partition,
@@ -110,7 +110,7 @@ public final class ProduceIntake {
         }
     }
 
-    /** Takes the outcome of a batch. Fronts know it by this name, as they know nothing of a replica's runtime. */
+    /** Receives the result of a batch. This alias keeps the fronts independent of the replica runtime. */
     @FunctionalInterface
     public interface Reply extends ProduceWork.Reply {}
 
@@ -139,10 +139,10 @@ public final class ProduceIntake {
             Reply reply) {}
 
     /**
-     * Takes batches for a new client.
+     * Creates the dispatcher for a new client.
      *
-     * @param number of the client, which decides about its codec loop
-     * @param answers flushed after replies, but for those that are given within {@link #accept}
+     * @param number the client's number, which selects its codec loop
+     * @param answers flushed after replies, except those given within {@link #accept}
      */
     public ProduceIntake(Environment environment, int number, Flushable answers) {
         this.partitions = environment.partitions();

@@ -17,7 +17,7 @@ public record ProduceLimits(int batchBytesMax, long inFlightBytesMax, long timeo
         }
     }
 
-    /** The time-out of a batch for which a client asked for this one; 0 or less stands for none. */
+    /** Returns the timeout to use for a client's requested timeout. 0 or less selects the default. */
     public long timeoutMs(long asked) {
         return asked <= 0 ? timeoutMsDefault : Math.min(asked, timeoutMsMax);
     }

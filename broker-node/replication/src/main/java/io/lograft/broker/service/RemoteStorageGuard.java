@@ -52,7 +52,7 @@ public record RemoteStorageGuard(
         return Boolean.parseBoolean(settings.get(KEY));
     }
 
-    /** The other topics of a request are still changed. */
+    /** Refuses the changes that enable remote storage. The request's other topics are still changed. */
     private CompletableFuture<CommandReply> refuse(MetadataCommand command, List<BrokerId> lacking) {
         if (!(command instanceof MetadataCommand.ChangeTopics all)) {
             return CompletableFuture.completedFuture(CommandReply.refused(

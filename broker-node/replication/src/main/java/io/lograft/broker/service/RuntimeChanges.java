@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Changes settings of brokers and groups while they run, on behalf of administrators. A refusal comes in the reply.
- * Safe for use by several threads.
+ * Serves admin requests that change the settings of running brokers and of groups. Errors are returned in the reply.
+ * Thread-safe.
  */
 public final class RuntimeChanges {
     private final CommandSubmitter controller;
@@ -30,7 +30,7 @@ public final class RuntimeChanges {
         this.controller = controller;
     }
 
-    /** Settings that are removed, or have an empty value, go back to the default. */
+    /** Changes settings. Those that are removed or set to an empty value return to their defaults. */
     public CompletableFuture<CommandReply> alter(
             SettingsOwner owner, Map<String, String> set, Collection<String> removed, boolean validateOnly) {
         Optional<String> announced =
@@ -52,7 +52,9 @@ public final class RuntimeChanges {
                 });
     }
 
-    /** Any broker takes a client's change, so a policy for one of them would protect nothing. */
+    /**
+     * Refuses an invalid topic policy, or one for a single broker, which clients could bypass through any other broker.
+     */
     private static Optional<CommandReply> refusalOfPolicy(SettingsOwner owner, Map<String, String> set) {
         for (Setting<?> setting : TopicPolicy.SETTINGS) {
             String value = set.getOrDefault(setting.key(), "");

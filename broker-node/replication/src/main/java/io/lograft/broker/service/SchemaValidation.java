@@ -7,7 +7,7 @@ import io.lograft.record.RecordBatch;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** What {@link ProduceIntake} needs of the schema registry. Safe for use by several threads, and never blocks. */
+/** Validates produced records against the schema registry for {@link ProduceIntake}. Thread-safe; never blocks. */
 public interface SchemaValidation {
     /** Checks the records of a sound batch by the schemas that this broker has read so far. */
     SchemaFaults check(String topic, SchemaRules rules, RecordBatch batch);

@@ -18,14 +18,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A change of settings in the plain form that metadata commands carry. People write {@code 7d}, {@code 10GB}, {@code
- * -1} for no limit, and nothing for the default. A key or value that is not understood stays as it is, for the quorum
- * to refuse. Pure.
+ * A change of settings, normalized to the plain form that metadata commands carry. Users may write {@code 7d},
+ * {@code 10GB}, {@code -1} for no limit, or an empty value for the default. An unrecognized key or value is left
+ * unchanged, for the quorum to refuse. Pure.
  *
- * @param removed the keys that go back to their defaults
+ * @param removed the keys that return to their defaults
  */
 public record SettingChange(SortedMap<String, String> set, SortedSet<String> removed) {
-    /** Kafka's bounds on unflushed records. The flush mode {@code commit} keeps any of them. */
+    /** Kafka's bounds on unflushed records. The flush mode {@code commit} satisfies any value of them. */
     private static final List<Setting<Long>> FLUSH_BOUNDS =
             List.of(CompatibilitySettingTable.FLUSH_MESSAGES, CompatibilitySettingTable.FLUSH_MS);
 
@@ -45,7 +45,8 @@ public record SettingChange(SortedMap<String, String> set, SortedSet<String> rem
         }
         if (!Feature.EXTENDED_SETTINGS.isSupportedAt(metadataVersion)) {
             SettingTable.ofTopics().forEach((key, setting) -> {
-                // The quorum refuses these. If they were left out, the user would rely on them in vain.
+                // These are kept so that the quorum refuses them. If they were dropped, the user would wrongly rely on
+                // them.
                 boolean isReliedOn = SAFEGUARDS.contains(setting) && "true".equals(change.set.get(key));
                 if (setting.isNewInMetadata() && !isReliedOn) {
                     change.set.computeIfPresent(key, (same, value) -> setting.allows(value) ? null : value);
@@ -56,7 +57,10 @@ public record SettingChange(SortedMap<String, String> set, SortedSet<String> rem
         return change;
     }
 
-    /** Every topic has a value of two settings, so one that is removed gets the broker's value. */
+    /**
+     * Replaces a removed flush mode or {@code min.insync.replicas} with the broker's default, because every topic must
+     * have both.
+     */
     SettingChange withDefaults(TopicDefaults defaults, int metadataVersion) {
         SettingChange change = new SettingChange(new TreeMap<>(set), new TreeSet<>(removed));
         String flushMode = TopicSettingTable.FLUSH_MODE.topicKey();
@@ -73,7 +77,7 @@ public record SettingChange(SortedMap<String, String> set, SortedSet<String> rem
         return change;
     }
 
-    /** A broker's settings may have Kafka's names. */
+    /** Normalizes a change of broker or group settings. Broker settings may use Kafka's names. */
     public static SettingChange of(SettingsOwner owner, Map<String, String> written, Collection<String> removed) {
         if (owner.kind() == SettingsOwner.Kind.GROUP) {
             return plain(SettingTable.ofGroups(), written, removed);

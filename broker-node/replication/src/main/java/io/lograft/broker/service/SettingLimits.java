@@ -14,11 +14,12 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Finds values that the quorum accepts, but that brokers cannot keep to. A client's change with such a value is refused.
- * The quorum still takes it, as it must decide old log entries as before, and as mirrors and restores copy settings. Pure.
+ * Finds setting values that exceed what brokers support, so that a client's change can be refused. The quorum itself
+ * accepts such values, because it must replay old log entries unchanged, and because mirrors and restores copy
+ * settings. Pure.
  */
 public final class SettingLimits {
-    /** What becomes of a client's change with such a value. */
+    /** How a client's change with an unsupported value is handled. */
     public enum OnExcess {
         REFUSE,
         LOWER;
@@ -30,17 +31,17 @@ public final class SettingLimits {
 
     private SettingLimits() {}
 
-    /** For settings of a topic, as people write them. */
+    /** Returns a refusal if a topic setting, as written by the user, exceeds a limit. */
     static Optional<CommandReply> refusalOfTopic(Map<String, String> written) {
         return refusal(ofTopic(written));
     }
 
-    /** The same for settings of brokers or of a group. */
+    /** Returns a refusal if a broker or group setting exceeds a limit. */
     static Optional<CommandReply> refusal(SettingsOwner owner, Map<String, String> written) {
         return refusal(of(owner, written));
     }
 
-    /** For the settings of a group, as the session timeouts that this broker allows decide. */
+    /** Returns a refusal if a group's session timeout is outside the range that this broker allows. */
     public static Optional<CommandReply> refusalOfSession(SettingSources broker, Map<String, String> written) {
         Setting<Integer> session = GroupSettingTable.CONSUMER_SESSION;
         int least = startedWith(broker, GroupSettingTable.GROUP_SESSION_MIN);
@@ -91,7 +92,7 @@ public final class SettingLimits {
         return found;
     }
 
-    /** The quorum also stores numbers in forms that people's input is not read in, such as the digits of other scripts. */
+    /** Returns true if the value is valid user input. The quorum also stores other forms, such as non-Latin digits. */
     private static boolean isUnderstood(Setting<?> setting, String written) {
         try {
             return setting.allows(setting.plain(written));

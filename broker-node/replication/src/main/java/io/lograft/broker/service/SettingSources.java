@@ -20,9 +20,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Says which value of a setting holds on this broker, and where it comes from. Both fronts answer from it. Pure.
+ * Resolves the effective value of each setting on this broker, and its source, for describe-configs requests of both
+ * protocols. Pure.
  *
- * @param configured the broker's configuration by key. A default has the origin "default"
+ * @param configured the broker's configuration by key; a default has the origin "default"
  */
 public record SettingSources(BrokerId self, Map<String, SettingValue> configured) {
     private static final String DEFAULT_ORIGIN = "default";
@@ -85,7 +86,7 @@ public record SettingSources(BrokerId self, Map<String, SettingValue> configured
         return topicLayers(topic.internal() ? Optional.empty() : Optional.of(image), own);
     }
 
-    /** The same for a topic that would be created with these settings. */
+    /** Returns the settings that a new topic would have with these overrides. */
     public List<Layered> newTopicLayers(ClusterImage image, Map<String, String> own) {
         return topicLayers(Optional.of(image), own);
     }
@@ -115,7 +116,7 @@ public record SettingSources(BrokerId self, Map<String, SettingValue> configured
                 .toList();
     }
 
-    /** For people: this broker's settings, those of its configuration as they are written there. */
+    /** Returns this broker's settings for display, with configured values as they were written. */
     public SortedMap<String, SettingValue> ofBroker(ClusterImage image) {
         SortedMap<String, SettingValue> settings = new TreeMap<>(configured);
         SettingTable.ofBrokers()
@@ -125,7 +126,10 @@ public record SettingSources(BrokerId self, Map<String, SettingValue> configured
         return settings;
     }
 
-    /** For people: a topic's settings. Those for compatibility with Kafka are listed only if the topic has them. */
+    /**
+     * Returns a topic's settings for display. Those for compatibility with Kafka are included only if the topic sets
+     * them.
+     */
     public SortedMap<String, SettingValue> ofTopic(ClusterImage image, TopicImage topic) {
         SortedMap<String, SettingValue> settings = new TreeMap<>();
         for (Layered layered :

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Answers a client's change only when the other live brokers have applied it too, as the client may use a new topic,
- * user or queue at any of them. Safe for use by several threads.
+ * Submits a client's metadata change, and delays the reply until the other live brokers have applied it too. The client
+ * can then use a new topic, user or queue on any broker. Thread-safe.
  */
 public record SpreadingSubmitter(
         TimedSubmitter controller, long timeoutMsDefault, BrokerId self, Supplier<ClusterImage> image, Peers peers)

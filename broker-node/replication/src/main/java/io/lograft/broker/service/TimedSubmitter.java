@@ -6,7 +6,7 @@ import io.lograft.model.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The way to the controller for requests that name their own timeout. Safe for use by several threads. */
+/** Submits metadata commands to the controller with a timeout given by the request. Thread-safe. */
 public interface TimedSubmitter {
 
     /** As {@link CommandSubmitter#submit}, and completes within this time. */

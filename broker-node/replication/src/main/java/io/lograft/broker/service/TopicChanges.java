@@ -25,8 +25,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Makes, changes and deletes topics on behalf of clients. Settings are taken as people write them. A refusal comes in
- * the reply, never as an exception. Safe for use by several threads.
+ * Serves clients' requests to create, alter and delete topics. Settings are accepted as users write them. Errors are
+ * returned in the reply, never thrown. Thread-safe.
  */
 public final class TopicChanges {
     /** Far above the length of any setting, and far below the limit of a command. */
@@ -49,12 +49,15 @@ public final class TopicChanges {
     private final PolicyGuard policies;
     private final SecureRandom random = new SecureRandom();
 
-    /** {@code defaults}: for the values that a request leaves out. */
+    /** Creates the service. {@code defaults} supplies the values that a request omits. */
     public TopicChanges(CommandSubmitter controller, TopicDefaults defaults, Supplier<ClusterImage> image) {
         this(controller, defaults, image, Map.of(), SettingLimits.OnExcess.REFUSE, PolicyGuard.unconfigured());
     }
 
-    /** {@code newTopicSettings}: a new topic gets each as its own, unless the request sets it. */
+    /**
+     * Creates the service. A new topic gets each of {@code newTopicSettings} as an override, unless the request sets
+     * it.
+     */
     public TopicChanges(
             CommandSubmitter controller,
             TopicDefaults defaults,
@@ -70,7 +73,7 @@ public final class TopicChanges {
         this.image = image;
     }
 
-    /** The same changes as parts of one request: their replies come after the batch has ended. */
+    /** Returns a copy that adds its changes to the batch. Their replies complete after the batch has ended. */
     public TopicChanges in(CommandBatch batch) {
         return new TopicChanges(controller.redirectedTo(batch), defaults, image, newTopicSettings, onExcess, policies);
     }
@@ -79,7 +82,7 @@ public final class TopicChanges {
         return defaults;
     }
 
-    /** {@code partitionCount} and {@code replicationFactor}: 0 for the default. */
+    /** Creates a topic. A partition count or replication factor of 0 selects the default. */
     public CompletableFuture<CommandReply> create(
             String name,
             int partitionCount,
@@ -93,7 +96,7 @@ public final class TopicChanges {
                 () -> topic(name, partitionCount, replicationFactor, settings, validateOnly));
     }
 
-    /** With replicas where the client wants them: of each partition, the preferred leader first. */
+    /** Creates a topic with an explicit replica list for each partition, preferred leader first. */
     public CompletableFuture<CommandReply> create(
             String name, List<List<Integer>> replicas, Map<String, String> settings, boolean validateOnly) {
         return placed(
@@ -148,12 +151,12 @@ public final class TopicChanges {
                                 + " brokers with ids that are not negative, can be asked for"));
     }
 
-    /** With an id, another topic of that name is kept. */
+    /** Deletes a topic. If an id is given, a topic with that name but another id is kept. */
     public CompletableFuture<CommandReply> delete(String name, Optional<TopicId> id) {
         return submit(name, Map.of(), List.of(), () -> new MetadataCommand.DeleteTopic(name, id));
     }
 
-    /** {@code partitionCount}: the number that the topic has afterwards. */
+    /** Adds partitions up to a total of {@code partitionCount}. */
     public CompletableFuture<CommandReply> addPartitions(String name, int partitionCount) {
         return submit(
                 name,
@@ -162,7 +165,7 @@ public final class TopicChanges {
                 () -> new MetadataCommand.AddPartitions(name, partitionCount, random.nextLong()));
     }
 
-    /** {@code replicas}: of the partitions that are added, the preferred leader of each first. */
+    /** Adds partitions with an explicit replica list for each new one, preferred leader first. */
     public CompletableFuture<CommandReply> addPartitions(
             String name, int partitionCount, List<List<Integer>> replicas) {
         return placed(
@@ -207,10 +210,10 @@ public final class TopicChanges {
     }
 
     /**
-     * The refusal of texts that are longer than any that make sense. Their content is judged where the command is
-     * applied, but one that is too long would never get there.
+     * Refuses too many or too long settings. Their content is validated where the command is applied, but an oversized
+     * command would never get there.
      *
-     * @param owner whose settings they are, for a message
+     * @param owner the owner of the settings, for the error message
      */
     static Optional<CommandReply> checkSizes(String owner, Map<String, String> settings, Collection<String> keys) {
         if (settings.size() + keys.size() > SETTINGS_MAX) {

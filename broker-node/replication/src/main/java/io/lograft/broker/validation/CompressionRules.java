@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Which codec a topic's batches have on disk.
+ * A topic's compression settings, which determine the codec of its batches on disk.
  *
- * @param type {@code compression.type}: the codec that all get; empty for {@code producer}, each keeps its own
- * @param levels {@code compression.gzip.level} and so on: at which level a codec is used where the broker uses it
+ * @param type {@code compression.type}; empty for {@code producer}, which keeps each batch's codec
+ * @param levels the level for each codec when the broker compresses, such as {@code compression.gzip.level}
  */
 public record CompressionRules(Optional<Compression> type, Map<Compression, Integer> levels) {
     /** Value of {@code compression.type} that leaves batches as their producers made them. */
@@ -47,7 +47,7 @@ public record CompressionRules(Optional<Compression> type, Map<Compression, Inte
         };
     }
 
-    /** These rules with a topic's own settings over them; the quorum has checked their values. */
+    /** Returns these rules with a topic's overrides, which the quorum has already validated. */
     CompressionRules with(Map<String, String> topic) {
         Map<Compression, Integer> merged = new EnumMap<>(Compression.class);
         merged.putAll(levels);

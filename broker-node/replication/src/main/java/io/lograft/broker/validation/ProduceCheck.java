@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks a client's batch by the rules of its topic, in two steps: {@link #checkFrame} is as quick as a checksum,
- * {@link #finish} looks at every record and may decompress and compress. Immutable, for any thread.
+ * Validates a produced batch against its topic's rules, in two steps. {@link #checkFrame} checks the header and
+ * checksum. {@link #finish} checks every record, and may decompress and recompress. Immutable.
  */
 public final class ProduceCheck {
     /**
@@ -42,7 +42,6 @@ public final class ProduceCheck {
         this.recoder = rules.compression().recoder().orElse(null);
     }
 
-    /** The rules. */
     public ProduceRules rules() {
         return rules;
     }

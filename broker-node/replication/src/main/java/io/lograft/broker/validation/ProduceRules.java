@@ -29,22 +29,22 @@ public record ProduceRules(
         Objects.requireNonNull(timestamps, "timestamps");
     }
 
-    /** Records may come without a key. */
+    /** Creates rules for a writable topic that allows records without a key. */
     public ProduceRules(int batchBytesMax, CompressionRules compression, TimestampRules timestamps) {
         this(batchBytesMax, compression, timestamps, false, Optional.empty(), SchemaRules.NONE);
     }
 
-    /** The same for a compacted topic. */
+    /** Returns a copy that requires keys, for a compacted topic. */
     public ProduceRules requiringKeys() {
         return new ProduceRules(batchBytesMax, compression, timestamps, true, ban, schemas);
     }
 
-    /** The same for a topic that may be read-only. */
+    /** Returns a copy with this write ban, or with none if it is empty. */
     public ProduceRules under(Optional<WriteBan> other) {
         return new ProduceRules(batchBytesMax, compression, timestamps, areKeysNeeded, other, schemas);
     }
 
-    /** Nothing but a size. */
+    /** Creates rules that limit only the batch size. */
     public static ProduceRules of(int batchBytesMax) {
         return new ProduceRules(batchBytesMax, CompressionRules.DEFAULTS, TimestampRules.ANY);
     }

@@ -7,16 +7,17 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Sees where the idempotent producer of one connection goes back in a partition. A producer sends again from its oldest
- * unacknowledged batch, so a leader that does not know it may begin with that batch and overtakes nothing. Pure.
+ * Detects when the idempotent producer on one connection rewinds its sequence to retry a partition's batches. A
+ * producer retries from its oldest unacknowledged batch, so a leader that does not know the producer can start there
+ * without reordering. Pure.
  */
 public final class Rewinds {
-    /** Deleted partitions add up. Forgetting costs a producer one more attempt. */
+    /** Bounds the entries, which accumulate for deleted partitions. Clearing them costs a producer one more retry. */
     private static final int PARTITIONS_MAX = 20_000;
 
     private final Map<PartitionId, BatchHeader> lastSent = new HashMap<>();
 
-    /** Takes the next batch of the connection; true where the producer has gone back to it. */
+    /** Records the connection's next batch, and returns true if the producer has rewound to it. */
     public boolean isRewind(PartitionId partition, BatchHeader batch) {
         if (!batch.hasProducer() || NamedProducerId.isNamed(batch.producerId())) {
             return false;
@@ -31,7 +32,10 @@ public final class Rewinds {
                 && isAtOrBefore(batch.baseSequence(), before.baseSequence());
     }
 
-    /** A batch was refused unread. The producer may have gone back to that one, and not to the next. */
+    /**
+     * Resets a partition after a batch was refused unread, since the producer may have rewound to that batch and not to
+     * the next.
+     */
     public void refusedUnread(PartitionId partition) {
         lastSent.remove(partition);
     }

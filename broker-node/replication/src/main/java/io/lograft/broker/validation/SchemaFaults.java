@@ -14,7 +14,7 @@ import java.util.List;
 public record SchemaFaults(List<RecordFault> named, int count, boolean mayBeOutdated) {
     public static final SchemaFaults NONE = new SchemaFaults(List.of(), 0, false);
 
-    /** The refusal of the batch. Only if there are faults. */
+    /** Returns the error for the batch. Must be called only if there are violations. */
     public BatchFault fault() {
         RecordFault first = named.getFirst();
         // A client may have halved its batch down to the one record, so a 0 would name the wrong one.

@@ -4,14 +4,13 @@ import io.lograft.metadata.setting.RecordSettingTable;
 import java.util.Map;
 
 /**
- * How far the timestamps of records may be from the broker's clock. They say nothing where the broker stamps the
- * records.
+ * The limits on how far record timestamps may differ from the broker's clock. They do not apply with LogAppendTime.
  *
- * @param beforeMaxMs {@code message.timestamp.before.max.ms}: how long ago
- * @param afterMaxMs {@code message.timestamp.after.max.ms}: how far ahead
+ * @param beforeMaxMs {@code message.timestamp.before.max.ms}: the limit into the past
+ * @param afterMaxMs {@code message.timestamp.after.max.ms}: the limit into the future
  */
 public record TimestampRules(long beforeMaxMs, long afterMaxMs) {
-    /** As old as they like, and at most an hour ahead, as Kafka has it since its version 4. */
+    /** Allows any age, and at most an hour into the future, as in Kafka 4. */
     public static final TimestampRules DEFAULTS = new TimestampRules(Long.MAX_VALUE, 3_600_000);
 
     /** No bounds. */
@@ -23,7 +22,7 @@ public record TimestampRules(long beforeMaxMs, long afterMaxMs) {
         RecordSettingTable.TIMESTAMP_AFTER_MAX.require(afterMaxMs);
     }
 
-    /** These rules with a topic's own settings over them; the quorum has checked their values. */
+    /** Returns these rules with a topic's overrides, which the quorum has already validated. */
     TimestampRules with(Map<String, String> topic) {
         return new TimestampRules(
                 RecordSettingTable.TIMESTAMP_BEFORE_MAX.ofTopic(topic).orElse(beforeMaxMs),

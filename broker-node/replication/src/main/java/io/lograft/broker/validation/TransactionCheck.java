@@ -14,9 +14,10 @@ public final class TransactionCheck {
     private TransactionCheck() {}
 
     /**
-     * Whether the transactional id owns the producer id is for its coordinator to say.
+     * Returns a fault if the batch and its request disagree. The coordinator checks whether the transactional id owns
+     * the producer id.
      *
-     * @param transaction what the request said; a batch without the transactional flag does not need it
+     * @param transaction the request's transactional id, which only a transactional batch needs
      */
     public static Optional<BatchFault> check(
             BatchHeader header, Optional<TransactionalWrite.Records> transaction, boolean isAcksAll) {

@@ -4,9 +4,9 @@ import io.lograft.model.ErrorCode;
 import io.lograft.record.BatchFault;
 
 /**
- * Why clients cannot write to a topic.
+ * The reason why a topic is read-only for clients.
  *
- * @param isMirrored true if a mirror decides about every offset, so that not even a transaction's marker may take one
+ * @param isMirrored true if a mirror determines every offset, so that not even a transaction marker may be appended
  */
 public record WriteBan(String reason, boolean isMirrored) {
 

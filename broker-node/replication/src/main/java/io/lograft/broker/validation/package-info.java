@@ -1,10 +1,10 @@
 /**
- * Applies a topic's rules to the batches that clients send.
+ * Validates produced batches against their topic's rules.
  *
- * <p>{@link io.lograft.broker.validation.ProduceRules} are a topic's settings, {@link
- * io.lograft.broker.validation.ProduceCheck} carries them out: checks every record, and changes the codec where the topic
- * has another one. The check can take a while for compressed batches, so it is no work for a partition's loop.
+ * <p>{@link io.lograft.broker.validation.ProduceRules} holds a topic's settings.
+ * {@link io.lograft.broker.validation.ProduceCheck} applies them: it checks every record, and recompresses the batch if
+ * the topic has another codec. That can be slow for compressed batches, so it does not run on a partition loop.
  *
- * <p>Pure: bytes and a time in, a verdict out. Uses {@code record} and the model.
+ * <p>Pure: takes bytes and a time, and returns a result. Uses {@code record} and the model.
  */
 package io.lograft.broker.validation;

@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Finds the live brokers that this one cannot reach, by probing each of them once a second. It counts probes and not
- * time, so a pause of this process accuses no peer. Owned by: metadata loop.
+ * Finds the live brokers that this one cannot reach, by probing each once a second. It counts missed probes instead of
+ * time, so a pause of this process does not make peers seem unreachable. Owned by: metadata loop.
  */
 public final class LinkWatch implements AutoCloseable {
     static final long PROBE_MS = 1_000;
@@ -26,7 +26,10 @@ public final class LinkWatch implements AutoCloseable {
     private final Map<BrokerId, Integer> unanswered = new TreeMap<>();
     private boolean isClosed;
 
-    /** The channels carry nothing else, so that a probe never waits behind records. They are closed with this. */
+    /**
+     * Creates a monitor that owns and closes the channels. They must carry nothing else, so that a probe never waits
+     * behind records.
+     */
     public LinkWatch(EventLoop loop, PeerChannels channels) {
         this.loop = loop;
         this.channels = channels;
@@ -70,7 +73,7 @@ public final class LinkWatch implements AutoCloseable {
                 .toList();
     }
 
-    /** Any thread. */
+    /** Stops probing and closes the channels. Any thread. */
     @Override
     public void close() {
         loop.execute(() -> {

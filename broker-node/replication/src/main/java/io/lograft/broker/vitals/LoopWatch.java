@@ -2,7 +2,7 @@ package io.lograft.broker.vitals;
 
 import io.lograft.broker.concurrent.EventLoop;
 
-/** Tells for how long another loop has stood still. Owned by: the loop that watches. */
+/** Measures how long another event loop has made no progress. Owned by: the monitoring loop. */
 final class LoopWatch {
     private final EventLoop watched;
     private long stepCount = -1;
@@ -12,7 +12,10 @@ final class LoopWatch {
         this.watched = watched;
     }
 
-    /** A loop that has moved gets an empty task, so an idle one moves too. A stalled one gets no more. */
+    /**
+     * Returns how long the loop has been stalled. After any progress it submits one empty task, so that an idle loop
+     * does not seem stalled.
+     */
     long stalledMs(long nowMs) {
         long seen = watched.stepCount();
         if (seen != stepCount) {

@@ -7,7 +7,10 @@ import io.lograft.broker.log.io.DiskTimer;
 import io.lograft.proto.v1.BrokerVitals;
 import java.util.List;
 
-/** Gathers this broker's vitals. Owned by: metadata loop, but for {@link #latest}. */
+/**
+ * Samples this broker's disk latencies, event loop stalls and unreachable peers, which its heartbeats report to the
+ * controller. Owned by: metadata loop, except for {@link #latest}.
+ */
 public final class VitalsSampler {
     private static final long SAMPLE_MS = 250;
 
@@ -41,7 +44,10 @@ public final class VitalsSampler {
         return latest;
     }
 
-    /** A pause of the process, as for a garbage collection, is not held against its disks and loops. */
+    /**
+     * Takes a sample. A pause of the whole process, such as a garbage collection, does not count as a disk or loop
+     * stall.
+     */
     public BrokerVitals sample() {
         long nowMs = loop.clock().nowMs();
         if (nowMs - sampledMs > GAP_MS_MAX) {

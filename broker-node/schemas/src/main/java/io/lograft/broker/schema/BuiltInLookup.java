@@ -11,11 +11,12 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Gets schemas from the cluster's own registry, with the rights of the client's user. */
+/** Fetches schemas from the cluster's built-in registry, with the permissions of the client's principal. */
 record BuiltInLookup(SchemaAdmin schemas) implements SchemaLookup {
     @Override
     public Optional<Found> byId(SchemaEnvelope envelope, String subject) throws IOException {
-        // A binary key may seem to name the schema of a stranger, and must not end the decoding of values.
+        // A binary key may look like the id of a schema that this user may not read. That must not stop the decoding of
+        // values.
         return find(
                 () -> envelope.guid() == null
                         ? schemas.byId(envelope.number(), subject)

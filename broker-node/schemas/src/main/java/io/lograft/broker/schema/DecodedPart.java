@@ -2,7 +2,9 @@ package io.lograft.broker.schema;
 
 import io.lograft.broker.schema.format.SchemaFormat;
 
-/** The result of decoding a key or a value. A {@code schemaId} is a number or a GUID. */
+/**
+ * The result of decoding a record's key or value with its registry schema. A {@code schemaId} is a number or a GUID.
+ */
 public sealed interface DecodedPart {
     /** The part is null, or names no schema. */
     record Plain() implements DecodedPart {}

@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Decodes keys and values by the schemas of a registry.
+ * Decodes Avro, Protobuf and JSON Schema keys and values to JSON, using a schema registry.
  *
- * <p>Safe for use by several threads. A call blocks while a schema is fetched. Bad input is a result, never an exception.
+ * <p>Thread-safe. A call blocks while a schema is fetched. Bad input is reported in the result, never as an exception.
  */
 public final class RecordDecoder {
     private static final DecodedPart PLAIN = new DecodedPart.Plain();

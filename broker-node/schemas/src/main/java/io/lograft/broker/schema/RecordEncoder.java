@@ -20,7 +20,7 @@ public final class RecordEncoder {
     }
 
     /**
-     * Fetches what a version of the cluster's registry refers to.
+     * Creates an encoder for a schema version of the built-in registry, fetching its references.
      *
      * @param typeName the full name of a Protobuf message; empty for the first
      */

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Gets schemas from another registry, by Confluent's REST API. */
+/** Fetches schemas from an external registry through Confluent's REST API. */
 record RestLookup(SchemaRegistry registry) implements SchemaLookup {
     /** Asks for Protobuf schemas as descriptors. Other formats, and some registries, ignore it. */
     private static final String AS_DESCRIPTOR = "format=serialized";

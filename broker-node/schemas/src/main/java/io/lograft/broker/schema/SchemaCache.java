@@ -14,11 +14,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps the schemas that were used last, and limits the requests to the registry.
+ * The record decoder's LRU cache of schemas, which also limits requests to the registry.
  *
- * <p>Each context of a registry has its own ids, so a schema is kept for its id and subject. It never changes, so
- * it does not expire. Failures are remembered for a while. Safe for use by
- * several threads: one fetches at a time, and cached schemas are served meanwhile.
+ * <p>Each registry context has its own ids, so the key is id and subject. A schema never changes, so it does not
+ * expire. Failures are cached briefly. Thread-safe: one thread fetches at a time, while others are served from the
+ * cache.
  *
  * <p>Guava's cache limits either the count or the size of its entries, and this one needs both limits.
  */
@@ -41,7 +41,10 @@ final class SchemaCache {
     /** Guards the fields below. */
     private final ReentrantLock fetching = new ReentrantLock();
 
-    /** Keys have their own allowance: binary keys often begin with a zero, and must not keep values undecoded. */
+    /**
+     * Keys have their own failure limit: binary keys often begin with a zero, and must not keep values from being
+     * decoded.
+     */
     private final Map<RecordPart, Map<Key, DecodeException>> failures =
             Map.of(RecordPart.KEY, new HashMap<>(), RecordPart.VALUE, new HashMap<>());
 

@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Fetches whole schemas, for a client that needs their types. It keeps nothing. The methods throw {@link
- * DecodeException} if a schema is unusable, and another IOException if the registry fails.
+ * Fetches and parses schemas with all their references, for a client that needs their types. It caches nothing. The
+ * methods throw {@link DecodeException} if a schema is unusable, and another IOException if the registry fails.
  */
 public final class SchemaFinder {
     private final SchemaLookup lookup;

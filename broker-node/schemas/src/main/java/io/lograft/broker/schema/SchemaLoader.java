@@ -64,7 +64,7 @@ final class SchemaLoader {
         return whole(SchemaLookup.Found.under(version.subject(), version.definition()), "schema " + version.id());
     }
 
-    /** Also follows the references of a JSON Schema. */
+    /** Parses a schema with all its references, even for JSON Schema. */
     ParsedSchema whole(SchemaLookup.Found found, String title) throws IOException {
         addReferences(found, title);
         try {

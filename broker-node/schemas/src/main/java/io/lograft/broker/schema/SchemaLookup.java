@@ -6,8 +6,9 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Where a decoder gets its schemas. The methods throw {@link DecodeException} if only this schema cannot be had, and
- * another IOException, with a message for users, if the registry fails.
+ * Fetches schema definitions by id or version, from the built-in or an external registry. The methods throw
+ * {@link DecodeException} if only this schema is unavailable, and another IOException, with a message for users, if the
+ * registry fails.
  */
 interface SchemaLookup {
     /** A schema, and the context of the subjects that it refers to, as {@code :.CONTEXT:} or empty. */

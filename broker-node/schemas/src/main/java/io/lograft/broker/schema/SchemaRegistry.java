@@ -2,7 +2,7 @@ package io.lograft.broker.schema;
 
 import java.io.IOException;
 
-/** Another registry, with Confluent's REST API. */
+/** Read access to an external schema registry that has Confluent's REST API. */
 public interface SchemaRegistry {
     /**
      * Sends a GET request.

@@ -8,12 +8,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The defaults for topics that were set on the running brokers of a Kafka, by {@code kafka-configs.sh}. Pure. */
+/**
+ * Collects the topic defaults that were set as dynamic broker configs in a Kafka cluster, for {@code kafka import}.
+ * Pure.
+ */
 final class BrokerDefaults {
-    /** The name under which settings of all brokers stand. */
+    /** The resource name of cluster-wide settings. */
     private static final String ALL = "";
 
-    /** Kafka gives itself a default for min.insync.replicas, which is left out since it would weaken the one here. */
+    /**
+     * Maps broker keys to topic keys. It omits min.insync.replicas, because the default that Kafka sets by itself would
+     * weaken Lograft's.
+     */
     private static final Map<String, String> TOPIC_KEYS = Map.ofEntries(
             Map.entry("log.retention.ms", "retention.ms"),
             Map.entry("log.retention.bytes", "retention.bytes"),
@@ -31,7 +37,7 @@ final class BrokerDefaults {
             Map.entry("compression.type", "compression.type"));
 
     private final Set<String> brokers = new HashSet<>();
-    /** By the broker's key, then by the broker. */
+    /** The values by setting name, and then by broker id. */
     private final Map<String, Map<String, String>> values = new TreeMap<>();
 
     void register(int brokerId) {
@@ -49,7 +55,7 @@ final class BrokerDefaults {
         }
     }
 
-    /** By the keys of topics. Where brokers differ, the value for all brokers counts. */
+    /** Returns the defaults under their topic-level keys. If brokers differ, the cluster-wide value applies. */
     Map<String, String> ofTopics() {
         Map<String, String> defaults = new TreeMap<>();
         values.forEach((key, byBroker) -> {
@@ -68,7 +74,7 @@ final class BrokerDefaults {
         return keys;
     }
 
-    /** Contains null if a broker goes by its file. */
+    /** Returns the distinct values in effect on the brokers. Null means that a broker uses its configuration file. */
     private Set<String> held(Map<String, String> byBroker) {
         Set<String> held = new HashSet<>();
         brokers.forEach(broker -> held.add(byBroker.getOrDefault(broker, byBroker.get(ALL))));

@@ -3,7 +3,7 @@ package io.lograft.cli.migration.files;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A log goes on, but not in a way that can be read. */
+/** Thrown when a log segment that is being imported is corrupt. */
 public final class DamagedLogException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Reads {@code __consumer_offsets}: the last committed offsets of each group. */
+/** Reads each group's last committed offsets from the {@code __consumer_offsets} files of a stopped Kafka. */
 public final class GroupOffsetsLog {
     /** Keys with these versions name a committed offset; others are about members. */
     private static final int OFFSET_KEY_VERSION_MAX = 1;
@@ -16,10 +16,10 @@ public final class GroupOffsetsLog {
 
     private final Map<String, Map<TopicPartition, Commit>> groups = new TreeMap<>();
 
-    /** An offset with the text that the group gave it. */
+    /** A committed offset with its metadata. */
     public record Commit(long offset, String metadata) {}
 
-    /** Takes in one partition of the topic; a group is in one only. */
+    /** Reads one partition of the topic. Each group is in only one partition. */
     public void read(LogCopy copy, Set<Long> committing) throws IOException {
         ValidRecords.of(copy, committing, record -> {
             if (record.hasKey()) {

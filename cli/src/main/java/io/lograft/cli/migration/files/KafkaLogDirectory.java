@@ -21,7 +21,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** One of the {@code log.dirs} of a stopped Kafka. As long as it is open, no Kafka starts on it. */
+/**
+ * Finds the partition replicas in one of a stopped Kafka broker's {@code log.dirs}. It holds the directory's lock while
+ * open, so that Kafka cannot start on it.
+ */
 public final class KafkaLogDirectory implements AutoCloseable {
     private static final Pattern PARTITION = Pattern.compile("(?<topic>[a-zA-Z0-9._-]{1,249})-(?<number>\\d{1,9})");
     private static final Pattern SEGMENT = Pattern.compile("\\d{20}\\.log");
@@ -39,7 +42,9 @@ public final class KafkaLogDirectory implements AutoCloseable {
         this.clusterId = properties(path.resolve("meta.properties")).getProperty("cluster.id", "");
     }
 
-    /** Opens it and finds its partitions; throws where it is none, or a Kafka uses it. */
+    /**
+     * Opens a log directory and finds its partitions. Throws if it is no log directory, or if Kafka is running on it.
+     */
     public static KafkaLogDirectory open(Path path) throws IOException {
         if (!Files.exists(path)) {
             throw new NoSuchFileException(path.toString());
@@ -57,7 +62,7 @@ public final class KafkaLogDirectory implements AutoCloseable {
         }
     }
 
-    /** Null where there is no lock file, as in a copy. */
+    /** Locks the directory. Returns null if there is no lock file, as in a copy. */
     private static FileChannel lock(Path path) throws IOException {
         Path file = path.resolve(".lock");
         if (!Files.exists(file)) {
@@ -71,7 +76,7 @@ public final class KafkaLogDirectory implements AutoCloseable {
         return channel;
     }
 
-    /** Locks the file, shared: reading needs no more, and a Kafka that starts wants it for itself. */
+    /** Tries to take a shared lock, which is enough because a starting Kafka needs an exclusive one. */
     private static boolean isFree(FileChannel channel) throws IOException {
         try {
             return channel.tryLock(0, Long.MAX_VALUE, true) != null;
@@ -147,7 +152,8 @@ public final class KafkaLogDirectory implements AutoCloseable {
     }
 
     /**
-     * The log starts that lie above the first segment's; lines of topic, partition and offset below two of the header.
+     * Reads the log start offsets that lie above the first segment's base. The file has two header lines, then lines of
+     * topic, partition and offset.
      */
     private Map<TopicPartition, Long> logStarts() throws IOException {
         Map<TopicPartition, Long> starts = new HashMap<>();
@@ -168,7 +174,7 @@ public final class KafkaLogDirectory implements AutoCloseable {
         int epoch = -1;
         for (String line : lines(directory.resolve("leader-epoch-checkpoint"))) {
             String[] words = line.split(" ", -1);
-            // The same file of a Lograft ends with a line for its checksum.
+            // Lograft's version of this file ends with a checksum line.
             epoch = line.matches("[0-9]{1,9} [0-9]+") ? Integer.parseInt(words[0]) : epoch;
         }
         return epoch;
@@ -182,7 +188,7 @@ public final class KafkaLogDirectory implements AutoCloseable {
         return path;
     }
 
-    /** The Kafka's, empty where it is so old that it had none. */
+    /** Returns Kafka's cluster id, or an empty string for a version too old to have one. */
     public String clusterId() {
         return clusterId;
     }

@@ -8,8 +8,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
 /**
- * Walks the frames of one segment: batches of format version 2, or messages of the older ones, which have their offset,
- * size and version at the same places. Reads no more of the file than is asked for and the window takes.
+ * Iterates over the frames of a Kafka segment file. A frame is a v2 record batch or a v0 or v1 message, which all have
+ * their offset, size and magic at the same positions. It reads the file lazily, one window at a time.
  */
 final class KafkaSegmentFrames implements AutoCloseable {
     /** Kafka may allocate a segment in advance. This ends the walk as damage does, but is none. */
@@ -24,7 +24,7 @@ final class KafkaSegmentFrames implements AutoCloseable {
 
     /** Below it no frame may begin. */
     private long nextOffset;
-    /** Offsets below are whole, whatever is wrong with this frame. */
+    /** The offset to report if the current frame is damaged. All offsets below it are intact. */
     private long damageOffset;
 
     /**

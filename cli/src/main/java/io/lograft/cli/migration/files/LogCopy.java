@@ -6,15 +6,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One broker's copy of a partition.
+ * Describes the files of one partition replica in a log directory that is being imported.
  *
- * @param topicId as Kafka writes it, empty where the Kafka was so old that topics had none
- * @param segments the {@code .log} files, in the order of their offsets
- * @param logStart the first offset that is kept; the first segment may begin below, and with tiered storage above
- * @param lastEpoch epoch of the last leader, -1 where it is not known
- * @param isOfLograft its files do not tell whether remote storage has records below {@code logStart}
- * @param overlays for each segment. They can be read while the log directory is open
- * @param lacksJournal the copy is of a Lograft that did not stop cleanly, and its journal is missing or damaged
+ * @param topicId as Kafka writes it; empty for a version without topic ids
+ * @param segments the {@code .log} files, in offset order
+ * @param logStart the log start offset; the first segment may begin below it, or above it with tiered storage
+ * @param lastEpoch the last leader epoch, or -1 if unknown
+ * @param isOfLograft whether Lograft wrote the files, which then do not show if remote storage has records below
+ *     {@code logStart}
+ * @param overlays one for each segment, readable while the log directory is open
+ * @param lacksJournal whether a Lograft broker did not stop cleanly, and its journal is missing or damaged
  */
 public record LogCopy(
         Path directory,

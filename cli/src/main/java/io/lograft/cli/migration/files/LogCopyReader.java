@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads the batches of a copy in the order of their offsets, with their checksums checked. Messages of formats 0 and 1
- * become batches on the way.
+ * Reads the batches of a Kafka replica's segment files in offset order, and verifies their checksums. It converts v0
+ * and v1 messages to batches.
  */
 public final class LogCopyReader implements AutoCloseable {
     private static final int WINDOW_BYTES = 1 << 20;
@@ -101,7 +101,7 @@ public final class LogCopyReader implements AutoCloseable {
         return batch;
     }
 
-    /** Takes messages that follow each other together, as each batch has a header. */
+    /** Converts consecutive old-format messages together, so that they share a batch header. */
     private void convert() throws IOException {
         ByteArrayOutputStream messages = new ByteArrayOutputStream();
         while (isAtFrame && frames.isOldFormat() && messages.size() < CONVERTED_BYTES) {

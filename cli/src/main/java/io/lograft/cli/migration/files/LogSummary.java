@@ -9,13 +9,13 @@ import java.nio.file.Path;
 import java.util.Set;
 
 /**
- * A summary of a copy, from its batch headers.
+ * The end offset, record count and transaction outcomes of a replica to import, from a scan of its batch headers.
  *
- * @param lastEpoch of the last leader. A copy may have it only in its batches, if it lacks its file of epochs or relies on a journal
- * @param endOffset the next offset that Kafka would have given
- * @param recordCount without those that mean nothing; compressed sets of formats 0 and 1 count as one
- * @param damage the first of it, null where the copy is whole as far as headers tell; the next segment was looked at
- *     again
+ * @param lastEpoch the last leader epoch. Only the batches may have it, if the replica lacks its epoch file or relies
+ *     on a journal
+ * @param endOffset the log end offset
+ * @param recordCount without control, aborted and deleted records; a compressed v0 or v1 set counts as one
+ * @param damage the first damage, after which the scan continued at the next segment; null if all headers are intact
  */
 public record LogSummary(
         LogCopy copy,

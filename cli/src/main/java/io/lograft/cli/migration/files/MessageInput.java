@@ -67,7 +67,7 @@ final class MessageInput {
         return new String(text, StandardCharsets.UTF_8);
     }
 
-    /** As Kafka prints it, and writes it into {@code partition.metadata}. */
+    /** Reads a UUID, in the Base64 form that Kafka prints and writes to {@code partition.metadata}. */
     String uuid() {
         byte[] id = new byte[UUID_BYTES];
         bytes.get(id);

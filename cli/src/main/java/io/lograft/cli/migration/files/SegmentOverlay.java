@@ -9,13 +9,16 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** The bytes of a segment that are read from a journal, because the segment's file may lack them. */
+/**
+ * Overlays a segment file with bytes from the write-ahead journal, which the file may lack after an unclean stop. Used
+ * when importing a Lograft broker's log directory.
+ */
 public final class SegmentOverlay {
     static final SegmentOverlay NONE = new SegmentOverlay(new TreeMap<>());
 
     record Run(ReadOnlyFiles.ReadOnlyFile journal, long journalPosition, int sizeBytes) {}
 
-    /** By their position in the segment. */
+    /** The journal's byte ranges, by their position in the segment. */
     private final NavigableMap<Long, Run> runs;
 
     SegmentOverlay(NavigableMap<Long, Run> runs) {

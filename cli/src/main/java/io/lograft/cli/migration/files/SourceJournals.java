@@ -14,7 +14,10 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The journals that a Lograft has left in a log directory because it did not stop cleanly. They are only read. */
+/**
+ * Reads the write-ahead journals that an uncleanly stopped Lograft broker left in a log directory that is being
+ * imported. It does not modify them.
+ */
 final class SourceJournals implements Closeable {
     private record Opened(ReadOnlyFiles.ReadOnlyFile file, JournalIndex index) {}
 
@@ -25,7 +28,7 @@ final class SourceJournals implements Closeable {
         this.directory = directory;
     }
 
-    /** What the journals have of a segment, by the marks in its partition's directory. */
+    /** Returns the journals' bytes for a segment, found through the marks in its partition's directory. */
     SegmentOverlay overlayOf(Path segment, List<JournalMark> marks) throws IOException {
         NavigableMap<Long, SegmentOverlay.Run> runs = new TreeMap<>();
         for (JournalMark mark : marks) {

@@ -11,9 +11,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * Reads {@code __cluster_metadata}, the log of a Kafka without ZooKeeper: which topics there are, and their settings.
- */
+/** Reads the topics and their settings from {@code __cluster_metadata}, the KRaft metadata log of a stopped Kafka. */
 public final class TopicsLog {
     private static final Pattern SNAPSHOT = Pattern.compile("\\d{20}-\\d{10}\\.checkpoint");
     private static final int BROKER = 0;

@@ -9,9 +9,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Which batches of transactions count. Kafka writes them as they come, and a marker behind them says whether they were
- * committed or aborted, so all markers have to be seen before the first batch is judged. A transaction without a marker
- * is aborted, as a Kafka that starts again would do after a time.
+ * Tracks which transactional batches of an imported log were aborted. A marker follows its batches, so the whole log
+ * must be scanned before the first lookup. A transaction without a marker counts as aborted, as a restarted Kafka would
+ * time it out.
  */
 public final class TransactionOutcomes {
     private final Map<Long, Open> open = new HashMap<>();
@@ -25,7 +25,7 @@ public final class TransactionOutcomes {
 
     private record Open(long first, long recordCount) {}
 
-    /** A batch of a transaction; in the order of offsets, as all calls. */
+    /** Records a transactional batch. All calls must be in offset order. */
     void batch(long producerId, long offset, int recordCount) {
         open.merge(
                 producerId,
@@ -33,7 +33,7 @@ public final class TransactionOutcomes {
                 (first, more) -> new Open(first.first(), first.recordCount() + more.recordCount()));
     }
 
-    /** A marker. */
+    /** Records a commit or abort marker. */
     void ended(long producerId, long offset, boolean isCommitted) {
         Open ended = open.remove(producerId);
         if (ended != null && !isCommitted) {
@@ -42,8 +42,8 @@ public final class TransactionOutcomes {
     }
 
     /**
-     * There are no more; {@code committing} are producers whose transaction was to be committed, but lacks some
-     * markers.
+     * Ends the scan. Open transactions count as aborted, except those of the {@code committing} producers, whose commit
+     * was decided but lacks some markers.
      */
     void finish(Set<Long> committing) {
         open.forEach((producerId, left) -> {

@@ -8,14 +8,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Reads {@code __transaction_state}, which says of each transactional id how far its last transaction is. One that was
- * to be committed when Kafka stopped is committed, although some of its partitions may lack the marker.
+ * Reads the last state of each transactional id from the {@code __transaction_state} files of a stopped Kafka. A
+ * transaction in PrepareCommit counts as committed, although some of its partitions may lack the marker.
  */
 public final class TransactionsLog {
     /** Kafka's number of the state in which the decision to commit is written, and the markers are not. */
     private static final int PREPARE_COMMIT = 2;
 
-    /** The same for the decision to abort. */
+    /** Kafka's number of the state in which the decision to abort is written, and the markers are not. */
     private static final int PREPARE_ABORT = 3;
 
     private record Last(String transactionalId, long producerId, int state) {}

@@ -7,11 +7,14 @@ import java.io.IOException;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Reads the records of one of Kafka's own topics, without those of aborted transactions and markers. */
+/** Reads the records of a Kafka internal topic from its files, skipping control batches and aborted transactions. */
 final class ValidRecords {
     private ValidRecords() {}
 
-    /** Hands over all records of a copy; a {@link DamagedLogException} comes after those before the damage. */
+    /**
+     * Passes all committed records of a replica to the reader. At damage, it throws {@link DamagedLogException} after
+     * the preceding records.
+     */
     static void of(LogCopy copy, Set<Long> committing, Consumer<DecodedRecord> reader) throws IOException {
         TransactionOutcomes fates = LogSummary.of(copy, committing).transactions();
         try (LogCopyReader batches = LogCopyReader.of(copy, copy.logStart())) {
@@ -19,7 +22,7 @@ final class ValidRecords {
         }
     }
 
-    /** Hands over all that is left of a log. */
+    /** Passes the committed records of the remaining batches to the reader. */
     static void read(LogCopyReader batches, TransactionOutcomes fates, Consumer<DecodedRecord> reader)
             throws IOException {
         for (RecordBatch batch = batches.next(); batch != null; batch = batches.next()) {

@@ -3,8 +3,8 @@ package io.lograft.client.core.fetch;
 import java.util.function.LongSupplier;
 
 /**
- * Bounds the prefetch from one broker: bytes granted to it and not yet received, and bytes received that wait for the
- * application, together stay within a budget, over all the streams that follow each other. Owned by: client loop.
+ * Flow control for a consumer's fetches from one broker. Granted credit plus the bytes buffered for the application
+ * stay within a budget, even across reconnects. Owned by: client loop.
  */
 public final class FetchCredit {
     private final LongSupplier budget;
@@ -16,21 +16,21 @@ public final class FetchCredit {
         this.budget = budget;
     }
 
-    /** A new stream: the credit of the one before is void. The first grant, at least one byte. */
+    /** Starts a new stream, which cancels the previous one's credit. Returns the first grant, at least one byte. */
     public long open() {
         outstandingBytes = Math.max(1, budget.getAsLong() - bufferedBytes);
         return outstandingBytes;
     }
 
-    /** Data came in; a batch above the credit that was left overdraws it, on both sides alike. */
+    /** Records received data. A batch larger than the remaining credit overdraws it, as it does at the broker. */
     public void received(long bytes) {
         outstandingBytes -= bytes;
         bufferedBytes += bytes;
     }
 
     /**
-     * The application took data, or it was dropped. Answers the bytes to grant now: 0 until a quarter of the budget is
-     * free.
+     * Records that data was consumed or dropped. Returns the bytes to grant now, which is 0 until a quarter of the
+     * budget is free.
      */
     public long consumed(long bytes) {
         bufferedBytes -= bytes;

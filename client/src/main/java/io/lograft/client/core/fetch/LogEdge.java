@@ -1,6 +1,6 @@
 package io.lograft.client.core.fetch;
 
-/** Where to go where there is no valid position. */
+/** The start or the end of a partition's log, as the target of a seek or an offset reset. */
 public enum LogEdge {
     EARLIEST,
     LATEST

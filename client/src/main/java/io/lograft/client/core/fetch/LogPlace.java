@@ -1,11 +1,11 @@
 package io.lograft.client.core.fetch;
 
 /**
- * A place in a log whose offset its leader has to tell.
+ * A consumer's seek target that the leader must resolve to an offset: the log's start, its end, or a timestamp.
  *
- * @param end one end of the log, unless a record is found by time
- * @param sinceMs the first record written since then comes first, where there is one; {@link #NEVER}: it is not asked
- *     for
+ * @param end the target unless a record is found by timestamp
+ * @param sinceMs selects the first record written since this time, if there is one; {@link #NEVER} for no search by
+ *     time
  */
 public record LogPlace(LogEdge end, long sinceMs) {
     private static final long NEVER = -1;

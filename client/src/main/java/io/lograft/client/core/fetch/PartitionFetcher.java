@@ -7,22 +7,23 @@ import io.lograft.model.Failure;
 import java.util.List;
 
 /**
- * Where one partition is read from, and of whom. After any failure reading goes on at the offset behind the last batch
- * received, under a new number, so that nothing is read twice or left out; data that carry an older number are dropped.
+ * The consumer's fetch state machine for one partition, which chooses the offset and the broker. After any failure it
+ * resumes after the last batch received, under a new assignment number. Data with an older number is dropped, so there
+ * are no duplicates or gaps.
  *
  * <pre>
- * IDLE       nothing to read: not positioned yet, paused, or an error is with the application
- * LOOKING_UP the offset of a place in the log was asked for
- * WAITING    positioned, but there is no leader or a pause between attempts
+ * IDLE       not positioned yet, paused, or the application must handle an error
+ * LOOKING_UP resolving a seek target to an offset
+ * WAITING    positioned, but without a leader or in backoff
  * READING    assigned to the leader, or to a follower in the client's rack
  * </pre>
  *
- * <p>Whatever goes wrong at a follower, the leader is asked next. So only a leader resets the position.
+ * <p>After any failure at a follower it falls back to the leader. So only a leader can cause an offset reset.
  *
  * <p>Owned by: client loop.
  */
 public final class PartitionFetcher {
-    /** A denied partition is read again once it may be; until then the application is told this often. */
+    /** How often an authorization error is reported to the application, while the fetch is retried. */
     public static final long DENIAL_AGAIN_MS = 5_000;
 
     private static final int NO_LEADER = -1;
@@ -53,9 +54,9 @@ public final class PartitionFetcher {
     private long blockedUntilMs = Long.MIN_VALUE;
 
     /**
-     * Makes a reader that waits for its first position.
+     * Creates a fetcher that waits for its first position.
      *
-     * @param outOfRange where to go from an offset that does not exist; null: report it
+     * @param outOfRange the reset target for an offset that is out of range; null to report the error
      * @param firstNumber above all numbers that readers of the same partition had before, as their data may still come
      */
     public PartitionFetcher(LogEdge outOfRange, long firstNumber) {

@@ -3,8 +3,9 @@ package io.lograft.client.core.fetch;
 import io.lograft.model.Backoff;
 
 /**
- * The follower in the client's rack, and whether to read from it now. After a failure the leader is read for a pause
- * that doubles, as the follower may never serve: it may be of an older version, or have {@code replica.selector=leader}.
+ * Decides whether a consumer fetches from the follower in its rack or from the leader. After a failure it uses the
+ * leader for an exponential backoff, because the follower may never serve it: it may be an older version, or have
+ * {@code replica.selector=leader}.
  *
  * <p>Owned by: client loop.
  */
@@ -16,7 +17,7 @@ final class RackFollower {
     private long pauseMs;
     private long avoidedUntilMs = Long.MIN_VALUE;
 
-    /** Takes the follower that the metadata name, -1 for none. */
+    /** Sets the follower from the metadata; -1 for none. */
     void named(int follower) {
         if (follower != broker) {
             broker = follower;
@@ -24,7 +25,7 @@ final class RackFollower {
         }
     }
 
-    /** The broker to read from. */
+    /** Returns the follower, or the leader if there is none or it is in backoff. */
     int orElse(int leader, long nowMs) {
         return broker != NONE && nowMs >= avoidedUntilMs ? broker : leader;
     }

@@ -4,9 +4,10 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 
 /**
- * Decides when the failures that a reader retries mean that it cannot read. A failure of storage counts at once. Others are
- * normal during a failover, so they count only when they keep recurring. A warning follows once {@link
- * io.lograft.client.core.WarningSchedule} has seen them count for a while. Owned by: client loop.
+ * Decides when a consumer's retried fetch errors mean that a partition is unreadable. A storage error counts at once.
+ * Others are normal during a failover, so they count only if they keep recurring.
+ * {@link io.lograft.client.core.WarningSchedule} issues a warning once they have counted for a while. Owned by: client
+ * loop.
  */
 final class ReadFailures {
     static final long RECURRING_MS = 3_000;

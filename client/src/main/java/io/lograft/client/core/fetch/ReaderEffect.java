@@ -2,7 +2,7 @@ package io.lograft.client.core.fetch;
 
 import io.lograft.model.Failure;
 
-/** The actions that a {@link PartitionFetcher} asks for, in this order. */
+/** The actions that a consumer's {@link PartitionFetcher} returns, to be carried out in order. */
 public sealed interface ReaderEffect {
 
     /** Ask the broker to push from this offset on; data that come back carry the number. */
@@ -11,18 +11,21 @@ public sealed interface ReaderEffect {
     /** Tell the broker to push no more. */
     record Unassign(int broker) implements ReaderEffect {}
 
-    /** Ask for the offset of this place, and answer with {@link ReaderEvent.Found} and this number. */
+    /** Resolve this seek target, and reply with {@link ReaderEvent.Found} and this number. */
     record LookUp(LogPlace place, long number) implements ReaderEffect {}
 
-    /** The position moved by itself to where a look-up found it. */
+    /** An offset lookup has set the position. */
     record Positioned(long offset) implements ReaderEffect {}
 
-    /** The application has to decide: tell it. Nothing is read until it seeks. */
+    /**
+     * Report this error to the application. Nothing is read until it seeks, except that authorization errors are
+     * retried.
+     */
     record Report(Failure failure) implements ReaderEffect {}
 
     /** Send {@link ReaderEvent.Wake} at this time. */
     record WakeAt(long timeMs) implements ReaderEffect {}
 
-    /** The broker does not know better: learn metadata from another one. */
+    /** The broker may have stale metadata, so get metadata from another one. */
     record SuspectBroker(int broker) implements ReaderEffect {}
 }

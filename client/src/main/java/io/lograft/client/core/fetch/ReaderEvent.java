@@ -2,7 +2,7 @@ package io.lograft.client.core.fetch;
 
 import io.lograft.model.Failure;
 
-/** The inputs of a {@link PartitionFetcher}. */
+/** The inputs of a consumer's {@link PartitionFetcher}. */
 public sealed interface ReaderEvent {
 
     /** Time has passed. */
@@ -16,7 +16,7 @@ public sealed interface ReaderEvent {
      * @param follower an in-sync follower in the client's rack, to be read instead of the leader; -1 for none
      */
     record LeaderIs(int broker, int epoch, int follower) implements ReaderEvent {
-        /** The leader itself is to be read. */
+        /** Creates the event without a follower to read from. */
         public LeaderIs(int broker, int epoch) {
             this(broker, epoch, -1);
         }
@@ -29,10 +29,10 @@ public sealed interface ReaderEvent {
      */
     record Seek(long offset, int lastReadEpoch) implements ReaderEvent {}
 
-    /** Read from this place on, wherever that is. */
+    /** Resolve this seek target, and read from there. */
     record SeekTo(LogPlace place) implements ReaderEvent {}
 
-    /** The answer to {@link ReaderEffect.LookUp}. */
+    /** The result of a {@link ReaderEffect.LookUp}. */
     record Found(long number, long offset) implements ReaderEvent {}
 
     /** A {@link ReaderEffect.LookUp} has failed. */
@@ -57,6 +57,6 @@ public sealed interface ReaderEvent {
         public static final Pause INSTANCE = new Pause();
     }
 
-    /** Go on from this offset. */
+    /** Resume at this offset. */
     record Resume(long offset) implements ReaderEvent {}
 }

@@ -1,7 +1,8 @@
 /**
- * The consumer's decisions: where a partition is read from, and how much may be on its way. {@link
- * io.lograft.client.core.fetch.PartitionFetcher} keeps its promises (every committed record once, in order).
+ * The consumer's pure fetch logic: which broker a partition is read from, and how much data may be in flight.
+ * {@link io.lograft.client.core.fetch.PartitionFetcher} guarantees that every committed record is fetched once, in
+ * order.
  *
- * <p>Pure; each object belongs to one thread at a time. May use {@code client.core}, the model and the record format.
+ * <p>Each object belongs to one thread at a time. May use {@code client.core}, the model and the record format.
  */
 package io.lograft.client.core.fetch;

@@ -5,10 +5,10 @@ import io.lograft.model.TopicPartition;
 import java.util.List;
 import java.util.Map;
 
-/** The requests that a member of the classic protocol sends to the coordinator. */
+/** The requests that an SDK consumer sends to its coordinator in the classic group protocol. */
 public sealed interface ClassicCall {
 
-    /** Joins, or joins again; answered with {@link MemberEvent.Joined}, perhaps late. */
+    /** JoinGroup. The response, which may be delayed, is {@link MemberEvent.Joined}. */
     record Join(String memberId, MemberSubscription subscription, List<String> assignors) implements ClassicCall {
         public Join {
             assignors = List.copyOf(assignors);
@@ -16,7 +16,8 @@ public sealed interface ClassicCall {
     }
 
     /**
-     * Asks for the assignment, and as the leader brings all; answered with {@link MemberEvent.Synced}, perhaps late.
+     * SyncGroup, in which the leader sends all assignments. The response, which may be delayed, is
+     * {@link MemberEvent.Synced}.
      */
     record Sync(int generation, String memberId, Map<String, List<TopicPartition>> assignments) implements ClassicCall {
         public Sync {
@@ -24,12 +25,12 @@ public sealed interface ClassicCall {
         }
     }
 
-    /** Still there; answered with {@link MemberEvent.Accepted}. */
+    /** Heartbeat. The response is {@link MemberEvent.Accepted}. */
     record Heartbeat(int generation, String memberId) implements ClassicCall {}
 
-    /** Goes; answered with {@link MemberEvent.Accepted}. */
+    /** LeaveGroup. The response is {@link MemberEvent.Accepted}. */
     record Leave(String memberId) implements ClassicCall {}
 
-    /** Asks which partitions the generation has been given; answered with {@link MemberEvent.Described}. */
+    /** Queries the partitions assigned in this generation. The response is {@link MemberEvent.Described}. */
     record Describe() implements ClassicCall {}
 }

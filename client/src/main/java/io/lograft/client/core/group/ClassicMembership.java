@@ -19,9 +19,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A member of a group of the classic protocol, in which one of the members assigns. When the group rebalances, it gives
- * all partitions up before it joins again; with cooperative assignors only it reads on instead, gives up the partitions
- * that the new assignment takes from it, and then joins once more, so that others get them.
+ * The SDK consumer's state machine for the classic group protocol, in which a member assigns. In a rebalance it revokes
+ * all partitions before it rejoins. If all its assignors are cooperative, it keeps reading, revokes only what the new
+ * assignment removes, and rejoins so that others get those partitions.
  *
  * <pre>
  * OUT       not subscribed, or failed
@@ -50,7 +50,7 @@ public final class ClassicMembership extends MemberLifecycle {
     private final Set<TopicPartition> unknown = new TreeSet<>();
     /** Partitions that the last join claimed, and that its answer showed to be lost. */
     private Set<TopicPartition> lostByJoining = Set.of();
-    /** Joins again as soon as all is given up. */
+    /** True if the member must rejoin once its revocations are complete. */
     private boolean isJoinDue;
     /** The topics named in the last join. */
     private Set<String> joinedTopics = Set.of();
@@ -62,20 +62,23 @@ public final class ClassicMembership extends MemberLifecycle {
     /** The assignments that the sync sends to the coordinator. */
     private Map<String, List<TopicPartition>> assignments = Map.of();
 
-    /** Which partitions were assigned, which a leader has to ask that did not assign its generation itself. */
+    /**
+     * The state of the query for the group's assignment, which a leader needs if it did not compute that assignment
+     * itself.
+     */
     private enum AssignmentQuery {
         NONE,
-        /** Comes next. */
+        /** The query is the next request. */
         DUE,
         IN_FLIGHT,
-        /** Comes again after a heartbeat, which reveals the cause. */
+        /** The query is retried after a heartbeat, which reveals the cause of the failure. */
         FAILED
     }
 
     /** The properties of a topic that its assignment depends on. */
     private record TopicShape(TopicId id, int partitionCount) {}
 
-    /** Makes a member that has not joined; it offers the assignors in this order. */
+    /** Creates a member that has not joined. It offers the assignors in this order. */
     public ClassicMembership(MembershipConfig config, List<Assignor> assignors, long heartbeatMs) {
         super(config);
         if (assignors.isEmpty()) {
@@ -132,7 +135,7 @@ public final class ClassicMembership extends MemberLifecycle {
         requests.sendNow(nowMs);
     }
 
-    /** A static member leaves nothing: its place is kept until its session is over. */
+    /** Leaves the group. A static member sends no request, and keeps its place until its session expires. */
     @Override
     void leave(long nowMs, List<MemberEffect> effects) {
         boolean isJoining = state == State.JOINING && memberId.isEmpty();
@@ -178,7 +181,7 @@ public final class ClassicMembership extends MemberLifecycle {
         }
     }
 
-    /** As the leader. */
+    /** Computes the group's assignment as its leader. */
     private void assign(MemberEvent.Joined joined) {
         groupTopics = new TreeSet<>();
         joined.members().values().forEach(member -> groupTopics.addAll(member.topics()));
@@ -285,7 +288,7 @@ public final class ClassicMembership extends MemberLifecycle {
         }
     }
 
-    /** The group rebalances, or has to. */
+    /** Revokes the partitions that a rebalance requires, and then rejoins. */
     private void rejoin(long nowMs, List<MemberEffect> effects) {
         isJoinDue = true;
         Set<String> topics = topics();
@@ -328,8 +331,8 @@ public final class ClassicMembership extends MemberLifecycle {
     }
 
     /**
-     * The leader that was here before may have died before the topics changed, so their present shape says nothing of
-     * the assignment.
+     * Rejoins if the existing assignment does not match the topics. They may have changed after the previous leader
+     * died.
      */
     private void onDescribed(MemberEvent.Described described, long nowMs, List<MemberEffect> effects) {
         if (!requests.awaits(described.number())) {

@@ -12,31 +12,31 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Brings commits to the coordinator in the order in which they were made, one request at a time. Commits made meanwhile
- * go into the next one together; of two commits of a partition only the later counts. A request whose answer was lost
- * is sent again, which does no harm as nothing overtakes it.
+ * Orders a consumer's offset commits, and sends one request at a time. Commits made meanwhile are merged into the next
+ * request, where the latest offset of each partition wins. A request whose response was lost is resent, which is safe
+ * because no commit overtakes it.
  *
  * <p>Owned by: client loop.
  */
 public final class CommitQueue {
-    /** Commits that wait; one more is refused with BUSY. */
+    /** The maximum number of waiting commits. More fail with BUSY. */
     public static final int WAITING_MAX = 1_000;
 
-    /** How often a commit may meet an epoch that the coordinator has left behind, before it fails. */
+    /** The maximum number of attempts that may fail with a stale member epoch. */
     private static final int GENERATION_ATTEMPTS_MAX = 6;
 
     /** The actions to carry out, in this order. */
     public sealed interface Effect {
-        /** Send this, and answer with {@link #answered} or {@link #refused}. */
+        /** Send these offsets, then call {@link #answered} or {@link #refused}. */
         record Send(Map<PartitionId, CommitPoint> points) implements Effect {}
 
-        /** The commit is done; {@code failure} null: durably so. */
+        /** The commit has finished. It is durable if {@code failure} is null. */
         record Done(long id, Failure failure) implements Effect {}
     }
 
-    /** {@code withdrawal} says why some of its points are not sent; null: all are. */
+    /** A pending commit. {@code withdrawal} is why some of its offsets are not sent, or null if all are. */
     private record Commit(long id, Map<PartitionId, CommitPoint> points, long deadlineMs, Failure withdrawal) {
-        /** With the newer points in the partitions that it has. */
+        /** Returns a copy whose partitions have the newer offsets. */
         private Commit with(Map<PartitionId, CommitPoint> newer) {
             Map<PartitionId, CommitPoint> updated = new HashMap<>(points);
             updated.replaceAll(newer::getOrDefault);
@@ -50,7 +50,7 @@ public final class CommitQueue {
     }
 
     private final List<Commit> waiting = new ArrayList<>();
-    /** In the request on its way; stays while that is tried again. */
+    /** The commits of the request in flight. They stay here during retries. */
     private final List<Commit> sent = new ArrayList<>();
 
     private final boolean outlivesGenerations;
@@ -60,10 +60,10 @@ public final class CommitQueue {
     private long sendDueMs;
 
     /**
-     * Makes an empty queue.
+     * Creates an empty queue.
      *
-     * @param outlivesGenerations a commit may be sent again under a later epoch, as the coordinator itself knows which
-     *     partitions are the member's: the heartbeat that tells the epoch of now may be on its way
+     * @param outlivesGenerations whether a commit may be resent under a later epoch, which a heartbeat in flight may be
+     *     about to deliver. That is safe if the coordinator itself knows the member's partitions
      */
     public CommitQueue(boolean outlivesGenerations) {
         this.outlivesGenerations = outlivesGenerations;
@@ -82,7 +82,7 @@ public final class CommitQueue {
         }
     }
 
-    /** The coordinator answered; {@code refused} has the partitions that it refused. */
+    /** Handles the coordinator's response. {@code refused} has the partitions that failed. */
     public void answered(Map<PartitionId, Failure> refused, long nowMs, List<Effect> effects) {
         for (Commit commit : sent) {
             Failure failure = commit.withdrawal();
@@ -99,7 +99,7 @@ public final class CommitQueue {
         tick(nowMs, effects);
     }
 
-    /** The request failed as a whole. */
+    /** Handles the failure of the whole request. */
     public void refused(Failure failure, long nowMs, List<Effect> effects) {
         isInFlight = false;
         failures++;
@@ -129,8 +129,8 @@ public final class CommitQueue {
     }
 
     /**
-     * Sends no more of what was committed in these partitions, and fails those commits; their other partitions are still
-     * sent. The member gets the partitions anew: under its new epoch the coordinator would take an offset from before.
+     * Drops the pending offsets of these partitions, and fails their commits; other partitions are still sent. The
+     * partitions were reassigned to the member, and under its new epoch the coordinator would accept the stale offsets.
      */
     public void withdraw(Set<PartitionId> partitions, Failure why, List<Effect> effects) {
         for (List<Commit> commits : List.of(sent, waiting)) {
@@ -147,7 +147,7 @@ public final class CommitQueue {
         return isInFlight || (sent.isEmpty() && waiting.isEmpty()) ? Long.MAX_VALUE : sendDueMs;
     }
 
-    /** Time has passed. */
+    /** Sends the next request if it is due. */
     public void tick(long nowMs, List<Effect> effects) {
         if (isInFlight || nowMs < sendDueMs) {
             return;
@@ -164,8 +164,8 @@ public final class CommitQueue {
     }
 
     /**
-     * A commit that expires may have been written, its answer alone was lost. So those before it, which are tried
-     * again, do not bring back older offsets.
+     * Fails the expired commits. They may have been written, so earlier commits that are still retried adopt their
+     * offsets and cannot rewind the group.
      */
     private static void failExpired(List<Commit> commits, long atMs, Failure last, List<Effect> effects) {
         Map<PartitionId, CommitPoint> expired = new HashMap<>();

@@ -1,6 +1,6 @@
 package io.lograft.client.core.group;
 
-/** Ticks at the earliest deadline that it was given, without a timer for each event. Owned by: client loop. */
+/** Wakes a group member's core at its earliest deadline, without a timer for each event. Owned by: client loop. */
 final class DeadlineTimer {
     private final MemberPort port;
     private final Runnable tick;
@@ -11,7 +11,10 @@ final class DeadlineTimer {
         this.tick = tick;
     }
 
-    /** Long.MAX_VALUE stands for never. A later deadline than the armed one has to be given again after the tick. */
+    /**
+     * Schedules a tick; Long.MAX_VALUE means never. A deadline after the armed one is dropped, and must be set again
+     * after the tick.
+     */
     void arm(long dueMs) {
         if (dueMs < armedMs) {
             armedMs = dueMs;

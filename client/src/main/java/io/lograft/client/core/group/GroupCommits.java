@@ -11,7 +11,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Carries the commits of one consumer, one request after the other. Owned by: client loop. */
+/**
+ * Sends one consumer's offset commits to the coordinator, by carrying out the effects of its {@link CommitQueue}. Owned
+ * by: client loop.
+ */
 final class GroupCommits {
     private static final long ATTEMPT_MS_MAX = 5_000;
     private static final Failure ASSIGNED_ANEW = new Failure(
@@ -24,14 +27,14 @@ final class GroupCommits {
     private long lastId;
     private boolean isClosed;
 
-    /** {@code committer} is asked for each request, at the time when it is sent. */
+    /** Creates the sender. {@code committer} is called each time a request is sent. */
     GroupCommits(MemberPort port, MemberSettings settings, Supplier<MemberPort.Committer> committer) {
         this.port = port;
         this.queue = new CommitQueue(!settings.isClassic());
         this.committer = committer;
     }
 
-    /** {@code done} gets null once the points are durable. */
+    /** Queues a commit. {@code done} gets null once the offsets are durable. */
     void add(Map<PartitionId, CommitPoint> points, long deadlineMs, Consumer<Failure> done) {
         List<CommitQueue.Effect> effects = new ArrayList<>();
         open.put(++lastId, done);
@@ -46,7 +49,7 @@ final class GroupCommits {
         execute(effects);
     }
 
-    /** These partitions are assigned anew, so pending commits of them are from an earlier assignment. */
+    /** Drops the pending commits of newly assigned partitions, because they belong to an earlier assignment. */
     void withdraw(Set<PartitionId> partitions) {
         List<CommitQueue.Effect> effects = new ArrayList<>();
         queue.withdraw(partitions, ASSIGNED_ANEW, effects);

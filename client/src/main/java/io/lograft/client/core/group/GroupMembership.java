@@ -8,9 +8,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A member of a group whose coordinator assigns. It sends its whole state in each heartbeat, and lets the coordinator
- * keep the answer until there is something new. Partitions that it is asked to give up it keeps naming until the
- * application has stopped to read them; the others are read on meanwhile.
+ * The SDK consumer's state machine for the group protocol in which the coordinator assigns, as in KIP-848. Each
+ * heartbeat carries the member's whole state, and the coordinator delays the response until something changes. The
+ * member reports revoked partitions as owned until the application has stopped reading them, and keeps reading the
+ * others.
  *
  * <pre>
  * OUT       not subscribed, or failed
@@ -32,7 +33,7 @@ public final class GroupMembership extends MemberLifecycle {
     public static final int LEAVE_FOR_A_WHILE = -2;
 
     private static final long INTERVAL_MS_BEFORE_THE_FIRST_ANSWER = 3_000;
-    /** A coordinator that does not keep an answer although nothing is new is asked again no sooner than this. */
+    /** The minimum heartbeat interval if the coordinator responds at once although nothing has changed. */
     private static final long QUIET_MS = 200;
 
     private int epoch;
@@ -46,7 +47,7 @@ public final class GroupMembership extends MemberLifecycle {
     private long sentMs;
     private long intervalMs = INTERVAL_MS_BEFORE_THE_FIRST_ANSWER;
 
-    /** Makes a member that has not joined. */
+    /** Creates a member that has not joined. */
     public GroupMembership(MembershipConfig config) {
         super(config);
     }
@@ -115,7 +116,8 @@ public final class GroupMembership extends MemberLifecycle {
     }
 
     /**
-     * The answer may be that to an earlier heartbeat than the newest; it shows the coordinator's state at that time.
+     * Applies the assignment of a response. It may belong to an older heartbeat, and then shows the coordinator's state
+     * at that time.
      */
     private void take(MemberEvent.Answered answer, long nowMs, List<MemberEffect> effects) {
         Set<PartitionId> added = new TreeSet<>(answer.assignment());

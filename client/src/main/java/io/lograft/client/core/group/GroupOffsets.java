@@ -5,11 +5,11 @@ import io.lograft.model.TopicId;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The offsets of a group, and for each topic when the oldest of them was committed. */
+/** A group's committed offsets as the SDK has fetched them, with the time of the oldest commit in each topic. */
 public record GroupOffsets(Map<PartitionId, CommitPoint> points, Map<TopicId, Long> oldestMs) {
     public static final GroupOffsets NONE = new GroupOffsets(Map.of(), Map.of());
 
-    /** From the time of each partition's commit; 0 stands for an unknown time. */
+    /** Creates the offsets from each partition's commit time, which is 0 if unknown. */
     public static GroupOffsets of(Map<PartitionId, CommitPoint> points, Map<PartitionId, Long> committedAtMs) {
         Map<TopicId, Long> oldestMs = new HashMap<>();
         committedAtMs.forEach((partition, atMs) -> {

@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Carries out the effects of {@link StartCommits}. Owned by: client loop. */
+/**
+ * Commits a group's start offsets in partitions without a committed offset, by carrying out the effects of
+ * {@link StartCommits}. Owned by: client loop.
+ */
 final class GroupStarts {
     private static final long COMMIT_MS = 15_000;
 
@@ -40,7 +43,7 @@ final class GroupStarts {
         step(effects -> core.forget(partitions, effects));
     }
 
-    /** The application commits these itself; the result has to be told the outcome. */
+    /** Records that the application commits these offsets itself. The returned callback must be given the result. */
     Consumer<Failure> replacedBy(Map<PartitionId, CommitPoint> points) {
         core.applicationCommits(points);
         return failure -> step(effects -> core.applicationCommitted(points.keySet(), failure == null, effects));
@@ -50,7 +53,7 @@ final class GroupStarts {
         return core.open();
     }
 
-    /** Runs something once these are durable, or have been tried for long enough. */
+    /** Runs the action once the start offsets of these partitions are durable, or the wait has timed out. */
     void whenCommitted(Collection<PartitionId> partitions, Runnable then) {
         long number = ++lastNumber;
         waiting.put(number, then);

@@ -6,16 +6,16 @@ import io.lograft.model.TopicPartition;
 import java.util.Map;
 import java.util.Set;
 
-/** A change of its partitions that the application's thread has to carry out, in order. */
+/** A change of a consumer's group assignment, which the application's thread applies in order during a poll. */
 public sealed interface GroupStep {
 
-    /** Read these, too. */
+    /** Start reading these partitions. */
     record Assigned(Map<TopicPartition, PendingAssignments.Start> partitions) implements GroupStep {}
 
-    /** Read these no more, commit, and say so by {@link MemberCore#gaveUp}. */
+    /** Stop reading these partitions, commit, and confirm with {@link MemberCore#gaveUp}. */
     record Revoked(long stay, Set<PartitionId> partitions) implements GroupStep {}
 
-    /** Read these no more; others may do so already. */
+    /** Stop reading these partitions. Other members may already own them. */
     record Lost(Set<PartitionId> partitions) implements GroupStep {}
 
     /** The membership is over until the application subscribes again. */

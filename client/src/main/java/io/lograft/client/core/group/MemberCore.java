@@ -18,9 +18,10 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * Keeps one consumer in its group: connects its {@link Membership} with its commits and with the steps of its
- * application. A partition reaches the application once its name and the group's offset in it are known, and goes back
- * to the group once its start is committed. The SDK and the simulation both run this class, each with its own port.
+ * The pure core of a consumer's group membership. It connects the {@link Membership} state machine with offset commits
+ * and with the application's assignment changes. A partition reaches the application once its name and committed offset
+ * are known. It returns to the group only once its start offset is committed. The SDK and the simulator run this class,
+ * each with its own port.
  *
  * <p>Owned by: client loop.
  */
@@ -39,7 +40,7 @@ public final class MemberCore {
     /** The callers that wait for the offsets of the group. */
     private final Map<Long, BiConsumer<GroupOffsets, Failure>> asking = new HashMap<>();
 
-    /** Null until the first. */
+    /** Null until the first subscription. */
     private TopicSelection subscription;
 
     private long lastAsked;
@@ -48,7 +49,7 @@ public final class MemberCore {
     private Runnable onLeft = () -> {};
     private boolean isClosed;
 
-    /** Joins nothing yet; {@code membership} comes from {@link MemberSettings#newMembership}. */
+    /** Creates a core that has not joined. {@code membership} comes from {@link MemberSettings#newMembership}. */
     public MemberCore(MemberSettings settings, Membership membership, MemberPort port) {
         this.settings = settings;
         this.membership = membership;
@@ -58,14 +59,14 @@ public final class MemberCore {
         this.timer = new DeadlineTimer(port, () -> step(new MemberEvent.Tick(port.idleSinceMs())));
     }
 
-    /** Joins the group, or reads something else from now on. */
+    /** Joins the group, or changes the subscription. */
     public void subscribe(TopicSelection subscription) {
         this.subscription = subscription;
         startPositions.subscribed(subscription, port.view());
         step(new MemberEvent.Subscribed(subscription));
     }
 
-    /** Leaves the group; {@code left} runs when the coordinator knows, or cannot be told. */
+    /** Leaves the group. {@code left} runs when the coordinator has confirmed it, or cannot be reached. */
     public void unsubscribe(Runnable left) {
         if (isClosed) {
             left.run();
@@ -81,7 +82,7 @@ public final class MemberCore {
         }
     }
 
-    /** The client has other metadata. */
+    /** Handles new cluster metadata. */
     public void viewChanged(ClusterView view) {
         startPositions.see(view);
         if (settings.isClassic()) {
@@ -101,24 +102,24 @@ public final class MemberCore {
         }
     }
 
-    /** The application polls again, after the member left because it did not. */
+    /** Rejoins when the application polls again after exceeding the maximum poll interval. */
     public void pollsAgain() {
         step(MemberEvent.PollsAgain.INSTANCE);
     }
 
-    /** The application reads these no more. */
+    /** Confirms that the application has stopped reading the revoked partitions. */
     public void gaveUp(GroupStep.Revoked step) {
         starts.whenCommitted(step.partitions(), () -> post(new MemberEvent.GaveUp(step.stay(), step.partitions())));
     }
 
-    /** The application reads these no more, and commits nothing of them. */
+    /** Confirms that the application has stopped reading and committing the lost partitions. */
     public void acknowledgeLoss(GroupStep.Lost step) {
         pendingAssignments.acknowledgeLoss(step.partitions());
     }
 
     /**
-     * The group, which has committed nothing in the partition, begins at an offset that is being looked up. The result
-     * takes that offset and commits it; below 0: the group begins where the application says.
+     * Registers the start offset lookup of a partition without a committed offset. The returned callback commits the
+     * offset that it is given. A negative one means that the application has set the position itself.
      */
     public LongConsumer awaitStart(PartitionId partition) {
         long lookup = ++lastLookup;
@@ -136,7 +137,7 @@ public final class MemberCore {
         }
     }
 
-    /** Commits as the member that it is; {@code done} gets null once the points are durable. */
+    /** Commits offsets as a group member. {@code done} gets null once they are durable. */
     public void commit(Map<PartitionId, CommitPoint> points, long timeoutMs, Consumer<Failure> done) {
         boolean isOut =
                 membership.memberEpoch() == Membership.NO_EPOCH || pendingAssignments.isAnyLost(points.keySet());
@@ -147,7 +148,7 @@ public final class MemberCore {
         }
     }
 
-    /** As {@link #commit}, whether it is a member or not: a group without members takes commits from outside. */
+    /** Commits like {@link #commit}, without checking membership. An empty group accepts commits from non-members. */
     public void commitUnchecked(Map<PartitionId, CommitPoint> points, long timeoutMs, Consumer<Failure> done) {
         if (isClosed) {
             done.accept(CLOSED);
@@ -158,8 +159,8 @@ public final class MemberCore {
     }
 
     /**
-     * Tells the identity under which a transaction may commit offsets of these partitions, or a failure. Waits until the
-     * group's starts in them are committed, because such a plain commit would remove the transaction's pending offset.
+     * Passes {@code done} the member identity for a transactional commit of these partitions, or a failure. Waits until
+     * their start offsets are committed, because that plain commit would remove the transaction's pending offset.
      */
     public void transactionCommitter(
             Set<PartitionId> partitions, long deadlineMs, BiConsumer<MemberPort.Committer, Failure> done) {
@@ -218,7 +219,7 @@ public final class MemberCore {
         });
     }
 
-    /** Stops, and fails the pending calls. Leaving comes before. */
+    /** Stops, and fails the pending calls. Unsubscribe first to leave the group. */
     public void close() {
         isClosed = true;
         pendingAssignments.clear();
@@ -235,7 +236,7 @@ public final class MemberCore {
         left.run();
     }
 
-    /** An event that follows from an effect waits until the other effects are carried out. */
+    /** Queues an event, so that it is handled after the current effects. */
     private void post(MemberEvent event) {
         port.execute(() -> step(event));
     }
@@ -281,7 +282,10 @@ public final class MemberCore {
         }
     }
 
-    /** The coordinator answers late on purpose: once all members have joined, or the leader has assigned. */
+    /**
+     * Returns the timeout of a request. The coordinator delays a join until all members have joined, and a sync until
+     * the leader has assigned.
+     */
     private long timeoutMs(ClassicCall call) {
         boolean isHeld = call instanceof ClassicCall.Join || call instanceof ClassicCall.Sync;
         return isHeld ? settings.classicRebalanceMs() + CALL_MS : CALL_MS;
@@ -299,7 +303,7 @@ public final class MemberCore {
         }
     }
 
-    /** Asks how far the group got in the partitions that arrive. */
+    /** Fetches the committed offsets of newly assigned partitions. */
     private void fetchStarts() {
         if (isClosed || !pendingAssignments.beginFetch()) {
             return;

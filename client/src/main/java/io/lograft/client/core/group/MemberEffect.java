@@ -5,8 +5,8 @@ import io.lograft.model.PartitionId;
 import java.util.Set;
 
 /**
- * The actions that a {@link Membership} asks for, in this order. A <em>stay</em> is the time from one joining to the
- * loss of all partitions; its number identifies late reactions to an earlier stay.
+ * The actions that a consumer's {@link Membership} returns, to be carried out in order. An <em>incarnation</em> lasts
+ * from a join until all partitions are lost. Its number identifies late events from an earlier one.
  */
 public sealed interface MemberEffect {
 
@@ -23,7 +23,7 @@ public sealed interface MemberEffect {
         }
     }
 
-    /** The classic protocol: send this, and answer with an event of this number. */
+    /** Send this classic protocol request, and reply with an event of this number. */
     record Call(long number, ClassicCall call) implements MemberEffect {}
 
     /** The member may read these partitions, too. */
@@ -33,24 +33,26 @@ public sealed interface MemberEffect {
         }
     }
 
-    /** Others wait for these partitions: read on no more, commit, and tell {@link MemberEvent.GaveUp}. */
+    /**
+     * Stop reading these partitions, commit, and confirm with {@link MemberEvent.GaveUp}. Other members wait for them.
+     */
     record Revoke(long stay, Set<PartitionId> partitions) implements MemberEffect {
         public Revoke {
             partitions = Set.copyOf(partitions);
         }
     }
 
-    /** These partitions, all that the member had, may be another's already. */
+    /** The member has lost all its partitions. Other members may already own them. */
     record Lose(Set<PartitionId> partitions) implements MemberEffect {
         public Lose {
             partitions = Set.copyOf(partitions);
         }
     }
 
-    /** The application has to know: the member is out, and stays so until it subscribes again. */
+    /** Report a fatal error to the application. The member stays out of the group until it subscribes again. */
     record Fail(Failure failure) implements MemberEffect {}
 
-    /** The member has left as it was told to, or gave up telling so. */
+    /** The member has left as requested, or has stopped trying to notify the coordinator. */
     record Left() implements MemberEffect {
         public static final Left INSTANCE = new Left();
     }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The inputs of a {@link Membership}. */
+/** The inputs of a consumer's {@link Membership}: application calls, coordinator responses and ticks. */
 public sealed interface MemberEvent {
 
     /** The application sets or replaces its subscription. */
@@ -57,7 +57,9 @@ public sealed interface MemberEvent {
         }
     }
 
-    /** The classic protocol: the partitions that all members have together, to the question of this number. */
+    /**
+     * The classic protocol: the response to the describe request of this number, with the partitions of all members.
+     */
     record Described(long number, List<TopicPartition> partitions) implements MemberEvent {
         public Described {
             partitions = List.copyOf(partitions);
@@ -73,7 +75,7 @@ public sealed interface MemberEvent {
     /** The call of this number failed. */
     record Refused(long number, Failure failure) implements MemberEvent {}
 
-    /** The application has stopped to read these partitions, as {@link MemberEffect.Revoke} of this stay asked. */
+    /** The application has stopped reading the partitions of a {@link MemberEffect.Revoke} in this incarnation. */
     record GaveUp(long stay, Set<PartitionId> partitions) implements MemberEvent {
         public GaveUp {
             partitions = Set.copyOf(partitions);

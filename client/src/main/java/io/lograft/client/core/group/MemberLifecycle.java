@@ -3,8 +3,8 @@ package io.lograft.client.core.group;
 import java.util.List;
 
 /**
- * Decides when a member joins and leaves its group, which is the same in both protocols. The subclasses make the
- * requests and read the answers; their comments describe the states. Owned by: client loop.
+ * The part of a consumer's membership state machine that both group protocols share: when to join and when to leave.
+ * The subclasses build the requests, handle the responses, and document the states. Owned by: client loop.
  */
 abstract class MemberLifecycle implements Membership {
     enum State {

@@ -11,8 +11,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * The surroundings of a {@link MemberCore}: its loop, its coordinator and its application, real or simulated. Each
- * call to the coordinator ends exactly once, in a later task of the loop; of its answer and its failure one is null.
+ * The interface from a consumer's {@link MemberCore} to its event loop, coordinator and application, real or simulated.
+ * Each coordinator call completes exactly once, in a later task of the loop, with either a response or a failure; the
+ * other is null.
  */
 public interface MemberPort {
     /** The identity under which offsets are committed. */
@@ -40,7 +41,10 @@ public interface MemberPort {
     /** Fetches the group's offsets; {@code needed} are the topics that the member is about to read. */
     void fetchOffsets(List<TopicId> needed, long timeoutMs, BiConsumer<GroupOffsets, Failure> done);
 
-    /** The same, but fails with BUSY while a transaction has an offset pending in one of the {@code stable} partitions. */
+    /**
+     * Fetches the group's offsets, but fails with BUSY while a transaction has an offset pending in one of the
+     * {@code stable} partitions.
+     */
     default void fetchStableOffsets(
             List<TopicId> needed, Set<PartitionId> stable, long timeoutMs, BiConsumer<GroupOffsets, Failure> done) {
         fetchOffsets(needed, timeoutMs, done);
@@ -53,15 +57,15 @@ public interface MemberPort {
             long timeoutMs,
             BiConsumer<Map<PartitionId, Failure>, Failure> done);
 
-    /** Queues a step for the application. */
+    /** Queues an assignment change for the application. */
     void addStep(GroupStep step);
 
-    /** True while the application has not taken all steps. */
+    /** Returns true while assignment changes wait for the application. */
     boolean hasSteps();
 
-    /** Since when the application does not poll; {@link MemberEvent.Tick#POLLING} if it does. */
+    /** Returns when the application's last poll ended, or {@link MemberEvent.Tick#POLLING} during a poll. */
     long idleSinceMs();
 
-    /** Publishes {@link Membership#isStale}, before the steps that follow from it. */
+    /** Publishes {@link Membership#isStale}, before the assignment changes that follow from it. */
     void publishStale(boolean isStale);
 }

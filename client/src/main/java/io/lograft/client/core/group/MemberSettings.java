@@ -4,7 +4,7 @@ import io.lograft.client.assign.Assignor;
 import java.util.List;
 
 /**
- * How a member takes part in its group.
+ * The group settings of an SDK consumer: its ids, assignors and timeouts.
  *
  * @param groupId the group
  * @param instanceId empty: a dynamic member
@@ -47,7 +47,7 @@ public record MemberSettings(
         return rebalanceTimeoutMs == 0 ? REBALANCE_MS_DEFAULT : rebalanceTimeoutMs;
     }
 
-    /** The member's end of its protocol; {@code memberId} is never used by another member. */
+    /** Creates the state machine for the member's protocol. {@code memberId} must be unique. */
     public Membership newMembership(String memberId) {
         MembershipConfig config = new MembershipConfig(memberId, instanceId, maxPollIntervalMs);
         return isClassic()

@@ -2,12 +2,15 @@ package io.lograft.client.core.group;
 
 import java.util.List;
 
-/** A member's end of one of the two protocols of groups. */
+/**
+ * The client-side state machine of a consumer group protocol. There is one implementation for each of the two
+ * protocols.
+ */
 public interface Membership {
-    /** No epoch: it is no member. */
+    /** The epoch of a consumer that is not a member. */
     int NO_EPOCH = 0;
 
-    /** As the coordinator knows it; empty before the classic protocol gave it one. */
+    /** Returns the member id. In the classic protocol it is empty until the coordinator has assigned one. */
     String memberId();
 
     /** The epoch or generation to commit with; {@link #NO_EPOCH} while it is no member. */

@@ -15,16 +15,16 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Changes of the assignment that have not reached the application yet. A partition that the group gave to this member
- * gets to the application once its name and the group's offset in it are known; one that is taken back before that
- * never troubles it. The application may not commit in a lost partition, even before it learns of the loss.
+ * Tracks a consumer's assignment changes that have not reached the application yet. An assigned partition is delivered
+ * once its name and committed offset are known. If it is revoked before that, the application never sees it. The
+ * application may not commit a lost partition, even before it learns of the loss.
  *
  * <p>Owned by: client loop.
  */
 public final class PendingAssignments {
 
     /**
-     * Where to begin.
+     * The start position of a newly assigned partition.
      *
      * @param committed null where the group has committed nothing
      * @param fromNowOn where to begin without a commit, if only records written from now on are wanted
@@ -50,7 +50,7 @@ public final class PendingAssignments {
 
     private long takenBackBefore;
 
-    /** The member may read these, too. */
+    /** Adds newly assigned partitions. */
     public void add(Set<PartitionId> partitions) {
         partitions.forEach(partition -> arriving.put(partition, Arrival.UNKNOWN));
     }
@@ -67,7 +67,7 @@ public final class PendingAssignments {
         return unseen;
     }
 
-    /** These partitions may be another member's already; returns those that the application has to be told of. */
+    /** Marks partitions as lost, and returns those that the application must be notified of. */
     public Set<PartitionId> lose(Set<PartitionId> partitions) {
         Set<PartitionId> known = new TreeSet<>(partitions);
         known.removeAll(arriving.keySet());
@@ -79,8 +79,8 @@ public final class PendingAssignments {
     }
 
     /**
-     * A topic keeps its id when it is restored under another name, so the group may see no change. Its partitions are
-     * lost under the former name, and arrive again. Returns them.
+     * Returns the partitions of renamed topics, after marking them as lost and assigning them again. A topic that is
+     * restored under another name keeps its id, so the group may see no change.
      */
     public Set<PartitionId> renameBy(ClusterView view, TopicSelection subscription) {
         Set<PartitionId> renamed = new TreeSet<>();
@@ -101,17 +101,17 @@ public final class PendingAssignments {
         return renamed;
     }
 
-    /** The application knows that it lost these. */
+    /** Records that the application has handled the loss of these partitions. */
     public void acknowledgeLoss(Set<PartitionId> partitions) {
         lost.removeAll(partitions);
     }
 
-    /** True where the application does not know yet that one of these is not its own any more. */
+    /** Returns true if one of these partitions is lost, and the application has not handled that yet. */
     public boolean isAnyLost(Set<PartitionId> partitions) {
         return !Collections.disjoint(lost, partitions);
     }
 
-    /** The application reads nothing any more. */
+    /** Drops all partitions. */
     public void clear() {
         arriving.clear();
         lost.clear();
@@ -120,7 +120,7 @@ public final class PendingAssignments {
     }
 
     /**
-     * True where the group's offsets are to be asked for now; {@link #fetched} or {@link #notFetched} has to follow.
+     * Returns true if committed offsets must be fetched now. {@link #fetched} or {@link #notFetched} must then follow.
      */
     public boolean beginFetch() {
         Set<PartitionId> open = new HashSet<>();
@@ -150,12 +150,12 @@ public final class PendingAssignments {
         asked = null;
     }
 
-    /** The coordinator told nothing. */
+    /** Records that the offset fetch has failed. */
     public void notFetched() {
         asked = null;
     }
 
-    /** Takes out those whose names and starts are known. */
+    /** Removes and returns the partitions whose names and start positions are known. */
     public Map<TopicPartition, Start> deliver(ClusterView view, StartPositions beginnings) {
         Map<TopicPartition, Start> ready = new HashMap<>();
         arriving.forEach((partition, arrival) -> {

@@ -1,6 +1,6 @@
 package io.lograft.client.core.group;
 
-/** How long a member of either protocol stays in while its application does not poll. Not thread-safe. */
+/** Tracks a consumer's maximum poll interval, after which it leaves its group. Not thread-safe. */
 final class PollDeadline {
     private final long intervalMs;
     private long idleSinceMs = MemberEvent.Tick.POLLING;
@@ -22,7 +22,7 @@ final class PollDeadline {
         return idleSinceMs != MemberEvent.Tick.POLLING && nowMs - idleSinceMs >= intervalMs;
     }
 
-    /** When it is over, unless the application polls. */
+    /** Returns when the interval expires unless the application polls. */
     long endMs(long nowMs) {
         return (idleSinceMs == MemberEvent.Tick.POLLING ? nowMs : idleSinceMs) + intervalMs;
     }

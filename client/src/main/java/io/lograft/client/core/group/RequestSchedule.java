@@ -3,7 +3,7 @@ package io.lograft.client.core.group;
 import io.lograft.model.Backoff;
 
 /**
- * Decides when a member sends its next request to the coordinator. Requests are numbered, and only the newest is
+ * Decides when a group member sends its next request to the coordinator. Requests are numbered, and only the newest is
  * awaited. Owned by: client loop.
  */
 final class RequestSchedule {
@@ -37,12 +37,12 @@ final class RequestSchedule {
         isInFlight = false;
     }
 
-    /** The next request is due then, but not before the awaited answer has come. */
+    /** Schedules the next request for this time, but not before the awaited response. */
     void sendAt(long atMs) {
         dueMs = atMs;
     }
 
-    /** The next request is due at once: an answer to an earlier request is out of date. */
+    /** Makes the next request due at once. Responses to earlier requests are then out of date. */
     void sendNow(long nowMs) {
         isInFlight = false;
         dueMs = nowMs;

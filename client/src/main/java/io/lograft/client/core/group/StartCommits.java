@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Commits where a group begins in partitions in which it had committed nothing, whether the application commits by
- * itself or not: the next reader of an idle partition would else look for the end again, and leave out the records
- * written in between.
+ * Decides when a consumer commits its start offset in a partition that has no committed offset, even if auto-commit is
+ * off. Otherwise the next owner of an idle partition would seek to the end again, and skip the records written in
+ * between.
  *
  * <p>Owned by: client loop.
  */
@@ -27,19 +27,19 @@ public final class StartCommits {
 
     /** The actions to carry out, in this order. */
     public sealed interface Effect {
-        /** Commit this, and tell {@link #committed}. */
+        /** Commit these offsets, then call {@link #committed}. */
         record Commit(Map<PartitionId, CommitPoint> points) implements Effect {}
 
         /** The action that waited under this number may proceed. */
         record Proceed(long number) implements Effect {}
     }
 
-    /** The application's last commit where nothing was durable, and how many such commits have no outcome yet. */
+    /** The application's last commit in a partition without a durable offset, and how many such commits are pending. */
     private record Replaced(CommitPoint last, int openCommits) {}
 
     private record Waiter(long number, Set<PartitionId> partitions, long untilMs) {}
 
-    /** Being looked for, by the lookup of this number. */
+    /** The number of each partition's pending offset lookup. */
     private final Map<PartitionId, Long> awaited = new HashMap<>();
     /** Found and not durable yet. */
     private final Map<PartitionId, CommitPoint> found = new HashMap<>();
@@ -49,14 +49,14 @@ public final class StartCommits {
     private boolean isUnderWay;
     private long commitDueMs = Long.MAX_VALUE;
 
-    /** The group begins somewhere in this partition, which the lookup of this number finds out. */
+    /** Registers the lookup of a partition's start offset. */
     public void await(PartitionId partition, long lookup) {
         awaited.put(partition, lookup);
     }
 
     /**
-     * The group begins here, unless the partition is another's by now, or the application has set a position. A slow
-     * lookup may end after the partition has come back, when its reader begins by a newer one.
+     * Commits the offset that a lookup has found, unless the partition was revoked or the application has set a
+     * position. Ignores a slow lookup that a newer one has replaced after a reassignment.
      */
     public void found(PartitionId partition, long lookup, long offset, List<Effect> effects) {
         if (awaited.remove(partition, lookup)) {
@@ -65,7 +65,7 @@ public final class StartCommits {
         }
     }
 
-    /** Others read these partitions, or soon will. */
+    /** Drops the state of these partitions, for example because other members will read them. */
     public void forget(Collection<PartitionId> partitions, List<Effect> effects) {
         replaced.keySet().removeAll(partitions);
         awaited.keySet().removeAll(partitions);
@@ -73,7 +73,9 @@ public final class StartCommits {
         releaseWaiters(effects);
     }
 
-    /** The application says itself how far it is; {@link #applicationCommitted} has to follow. */
+    /**
+     * Records that a commit by the application replaces the start offsets. {@link #applicationCommitted} must follow.
+     */
     public void applicationCommits(Map<PartitionId, CommitPoint> points) {
         points.forEach((partition, point) -> {
             boolean isFirst = awaited.remove(partition) != null || found.remove(partition) != null;
@@ -86,8 +88,8 @@ public final class StartCommits {
     }
 
     /**
-     * Takes the outcome of the application's commit. Where nothing is known to be durable, the application's last
-     * offset is committed; the start could be behind a commit whose answer was lost.
+     * Handles the result of the application's commit. If no offset is known to be durable, commits the application's
+     * last one. The start offset could rewind a commit whose response was lost.
      */
     public void applicationCommitted(Collection<PartitionId> partitions, boolean isDurable, List<Effect> effects) {
         for (PartitionId partition : partitions) {
@@ -105,13 +107,13 @@ public final class StartCommits {
         commit(effects);
     }
 
-    /** Something waits until these are durable, or were tried for long enough. */
+    /** Registers a waiter that proceeds once the start offsets of these partitions are durable, or after a timeout. */
     public void hold(long number, Collection<PartitionId> partitions, long nowMs, List<Effect> effects) {
         waiters.add(new Waiter(number, Set.copyOf(partitions), nowMs + WAIT_MS_MAX));
         releaseWaiters(effects);
     }
 
-    /** All in which nothing is durable yet. */
+    /** Returns the partitions that have no durable offset yet. */
     public Set<PartitionId> open() {
         Set<PartitionId> all = new HashSet<>(awaited.keySet());
         all.addAll(found.keySet());
@@ -119,7 +121,7 @@ public final class StartCommits {
         return all;
     }
 
-    /** Takes the outcome of a commit; {@code failure} null: the points are durable. */
+    /** Handles the result of a commit. The offsets are durable if {@code failure} is null. */
     public void committed(Map<PartitionId, CommitPoint> points, Failure failure, long nowMs, List<Effect> effects) {
         isUnderWay = false;
         if (failure == null || !isWorthARetry(failure.code())) {
@@ -144,7 +146,7 @@ public final class StartCommits {
         return dueMs;
     }
 
-    /** Time has passed. */
+    /** Retries the commit if that is due, and releases waiters that have timed out. */
     public void tick(long nowMs, List<Effect> effects) {
         if (commitDueMs <= nowMs) {
             commitDueMs = Long.MAX_VALUE;

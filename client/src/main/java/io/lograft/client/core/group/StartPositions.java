@@ -9,10 +9,12 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Where a reader that wants only records written from now on begins in a partition in which nothing is committed. "Now"
- * is when the reading of the topic began, not when the partition came to this reader: a partition that was added since
- * is read from its start, as no member can have read it before. So is one that was added after the group's oldest
- * commit in the topic. Any other partition of a topic with commits is read from the time of the oldest one.
+ * Chooses where a consumer that resets to the latest offset starts in a partition without a committed offset. "Latest"
+ * refers to when it began reading the topic, not to when the partition was assigned.
+ *
+ * <p>A partition that was added since then is read from its start, because no member can have read it. So is one added
+ * after the group's oldest commit in the topic. Any other partition of a topic with commits is read from the time of
+ * the oldest commit.
  *
  * <p>Owned by: client loop, or the consumer's thread.
  */
@@ -24,10 +26,10 @@ public final class StartPositions {
     private final Map<String, ClusterView.Topic> found = new HashMap<>();
 
     private TopicSelection subscription;
-    /** Nothing was known of the cluster yet when it subscribed. */
+    /** True if the consumer subscribed before it had any metadata. */
     private boolean isBlind;
 
-    /** From now on these topics are read; those that were read before keep their beginnings. */
+    /** Records a new subscription. Topics that were already subscribed keep their state. */
     public void subscribed(TopicSelection wanted, ClusterView view) {
         TopicSelection before = isBlind ? null : subscription;
         subscription = wanted;
@@ -40,29 +42,29 @@ public final class StartPositions {
         }
     }
 
-    /** Nothing is read any more. */
+    /** Clears the subscription. */
     public void unsubscribed() {
         subscription = null;
         isBlind = false;
         found.clear();
     }
 
-    /** The first view of the cluster tells which partitions existed at an earlier subscription. */
+    /** Handles new metadata. The first view defines which partitions existed at an earlier subscription. */
     public void see(ClusterView view) {
         if (isBlind && !view.isEmpty()) {
             subscribed(subscription, view);
         }
     }
 
-    /** The reading of this topic begins now, unless it has begun. */
+    /** Records the topic's current partitions, unless it is already being read. */
     public void began(ClusterView.Topic topic) {
         found.putIfAbsent(topic.name(), topic);
     }
 
     /**
-     * Where to begin.
+     * Returns where to start reading a partition.
      *
-     * @param committedMs when the oldest of the offsets that the group has in the topic was committed; {@link #NEVER}
+     * @param committedMs the time of the group's oldest commit in the topic, or {@link #NEVER}
      */
     public LogPlace of(String topic, PartitionId partition, long committedMs) {
         ClusterView.Topic then = found.get(topic);

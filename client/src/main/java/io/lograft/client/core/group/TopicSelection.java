@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * The topics that a member wants to read.
+ * A consumer's subscription: topic names, a pattern, or both.
  *
  * @param topics names, sorted
  * @param pattern also reads topics whose whole name matches this RE2 expression; empty: none
@@ -18,7 +18,7 @@ public record TopicSelection(List<String> topics, String pattern) {
         }
     }
 
-    /** True where the topic is to be read, if there is one. */
+    /** Returns true if the subscription includes this topic name. */
     public boolean covers(String topic) {
         return topics.contains(topic) || (!pattern.isEmpty() && topic.matches(pattern));
     }

@@ -1,11 +1,11 @@
 /**
- * The decisions of a group member: when to send which request, and which partitions are the member's to read, in {@link
- * io.lograft.client.core.group.GroupMembership} where the coordinator assigns and in {@link
- * io.lograft.client.core.group.ClassicMembership} where a member does; {@link io.lograft.client.core.group.CommitQueue}
- * in which order offsets are committed. {@link io.lograft.client.core.group.MemberCore} is the entry class; it reaches
- * time, network and application through a {@link io.lograft.client.core.group.MemberPort}.
+ * The SDK's pure logic for consumer group members. {@link io.lograft.client.core.group.MemberCore} is the entry class.
+ * It reaches the clock, the network and the application through a {@link io.lograft.client.core.group.MemberPort}.
  *
- * <p>Pure; each object belongs to one thread at a time. May use {@code client.core}, {@code client.assign} and the
- * model.
+ * <p>{@link io.lograft.client.core.group.GroupMembership} implements the protocol in which the coordinator assigns, and
+ * {@link io.lograft.client.core.group.ClassicMembership} the classic one.
+ * {@link io.lograft.client.core.group.CommitQueue} orders offset commits.
+ *
+ * <p>Each object belongs to one thread at a time. May use {@code client.core}, {@code client.assign} and the model.
  */
 package io.lograft.client.core.group;

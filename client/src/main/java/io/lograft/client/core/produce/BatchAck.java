@@ -3,7 +3,7 @@ package io.lograft.client.core.produce;
 import io.lograft.model.TopicPartition;
 
 /**
- * The leader's answer for a batch that counts as acknowledged.
+ * The leader's acknowledgement of a produced batch.
  *
  * @param baseOffset offset of the first record, -1 where it is not known
  * @param leaderEpoch epoch of the leader that answered, -1 where it is not known
@@ -21,7 +21,9 @@ public record BatchAck(
         int replicasFlushed,
         boolean isDuplicate) {
 
-    /** Acknowledged, but nothing more is known: acks=none, or a duplicate that is too old for the leader to place. */
+    /**
+     * Returns an acknowledgement without details, for acks=none or a duplicate whose offset the leader no longer knows.
+     */
     public static BatchAck withoutOffset(TopicPartition partition) {
         return new BatchAck(partition, -1, -1, -1, 0, 0, false);
     }

@@ -1,6 +1,6 @@
 package io.lograft.client.core.produce;
 
-/** Where the sender of a partition takes its batches from, oldest first. */
+/** Supplies a producer's {@link PartitionSender} with the batches of its partition, oldest first. */
 public interface BatchSource {
     /** No open batch. */
     long NONE = Long.MAX_VALUE;

@@ -7,13 +7,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Where a producer with a name writes nothing more. Leaders take each sequence below the newest one for written, so
- * nothing may be written behind a record that failed and may be wanted after all: in its partition, or in the whole
- * topic where the record failed before it had a partition. Only a failure that is about the record itself, such as its
- * size, lets the next ones go on; its sequence is used up then.
+ * Tracks the partitions and topics in which a named producer must stop writing after a failure. Leaders treat every
+ * sequence below the newest as written, so no record may follow a failed one that might be resent. The whole topic
+ * stops if the record failed before it had a partition. Only an error in the record itself, such as its size, lets
+ * later records continue; its sequence is then used up.
  *
- * <p>Kept by names, since a topic that is recreated gets other partitions and the same application. Pure; owned by the
- * thread that sends.
+ * <p>Keyed by topic name, so that a stop outlasts the recreation of the topic. Pure; owned by the thread that sends.
  */
 public final class NamedStops {
     /** Ends the message of a stop. The packages for Python and Node.js up to 0.5.0 look for these very words. */
@@ -25,7 +24,7 @@ public final class NamedStops {
     private final Map<String, Failure> topics = new HashMap<>();
     private final Map<TopicPartition, Failure> partitions = new HashMap<>();
 
-    /** True if nothing may be written behind a record that failed with this code. */
+    /** Returns true if no record may follow one that failed with this code. */
     public static boolean isCausedBy(ErrorCode code) {
         return switch (code) {
             case RECORD_TOO_LARGE, INVALID_REQUEST, INVALID_TIMESTAMP, OUT_OF_ORDER_SEQUENCE -> false;
@@ -33,12 +32,15 @@ public final class NamedStops {
         };
     }
 
-    /** The same for a record whose timestamp may be the client's own: with a clock that is right it will be written. */
+    /**
+     * Returns true if no record may follow this failure. That includes an invalid timestamp from the client's clock,
+     * because the record can be resent once the clock is fixed.
+     */
     static boolean isCausedBy(ErrorCode code, boolean hasOwnTime) {
         return isCausedBy(code) || (code == ErrorCode.INVALID_TIMESTAMP && !hasOwnTime);
     }
 
-    /** The failure of a record, and of all behind it in a topic or partition, with what to do about it. */
+    /** Returns the failure to report for a record and all later ones in its topic or partition, with advice. */
     public static Failure explain(Failure cause, Object place, long sequence) {
         Failure stop = cause.withRemedy(Failure.Remedy.RESEND_RECORDS)
                 .withDetail(SCOPE, place)
@@ -53,22 +55,25 @@ public final class NamedStops {
                         + stop.details().get(SEQUENCE) + " on have failed: " + advice);
     }
 
-    /** Why nothing is written to the topic; null if that is not so. */
+    /** Returns why the topic is stopped, or null if it is not. */
     public Failure of(String topic) {
         return topics.get(topic);
     }
 
-    /** Why nothing is written to the partition; null if that is not so. */
+    /** Returns why the partition is stopped, or null if it is not. */
     public Failure of(TopicPartition partition) {
         return partitions.get(partition);
     }
 
-    /** A record failed before it had a partition; answers the failure for it and the records behind it. */
+    /**
+     * Stops a topic because a record failed before it had a partition. Returns the failure for it and all later
+     * records.
+     */
     public Failure stop(String topic, long sequence, Failure cause) {
         return topics.computeIfAbsent(topic, name -> explain(cause, "topic '" + name + "'", sequence));
     }
 
-    /** A record failed; {@code explained} is the failure for those behind it. */
+    /** Stops a partition. Later records fail with {@code explained}. */
     public void stop(TopicPartition partition, Failure explained) {
         partitions.putIfAbsent(partition, explained);
     }

@@ -10,12 +10,12 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Gathers the records of one partition into batches: one open batch, and closed ones that wait for the sender. Memory
- * is granted from outside in slices, before a record is added: {@link #missingBytes} says how much, {@link #grant}
- * gives it. Owned by: the holder of the partition's lock.
+ * Collects a producer's records for one partition into batches, like Kafka's {@code RecordAccumulator}. One batch is
+ * open, and closed ones wait for the sender. Before it adds a record, the caller must {@link #grant} the buffer memory
+ * that {@link #missingBytes} returns. Owned by: the holder of the partition's lock.
  */
 public final class PartitionAccumulator implements BatchSource {
-    /** Memory is asked for in multiples of this, so that not every record has to ask. */
+    /** Memory is reserved in multiples of this, so that not every record needs a reservation. */
     static final int SLICE_BYTES = 4 * 1024;
 
     /** A broker runs a named producer for each publisher, so its partitions keep no larger array after a burst. */
@@ -43,8 +43,8 @@ public final class PartitionAccumulator implements BatchSource {
     private int grantedBytes;
     private boolean hasLargeArray;
     /**
-     * For a producer with a name: the sequences that were offered last, before that, added last, and before the open
-     * batch.
+     * A named producer's last offered sequence. The next fields hold the one offered before it, the last added, and the
+     * one before the open batch.
      */
     private long offered;
 
@@ -53,17 +53,17 @@ public final class PartitionAccumulator implements BatchSource {
     private long openedAfter;
     private long openedRun;
 
-    /** For records without sequences. */
+    /** Creates an accumulator for a producer that is not named. */
     public PartitionAccumulator(int batchBytes, Compression compression) {
         this(batchBytes, compression, SenderConfig.NO_NAME);
     }
 
-    /** For records that bring their sequences along, unless the id is {@link SenderConfig#NO_NAME}. */
+    /** Creates an accumulator for a named producer, unless the id is {@link SenderConfig#NO_NAME}. */
     public PartitionAccumulator(int batchBytes, Compression compression, long namedId) {
         this(batchBytes, compression, compression.levelDefault(), namedId);
     }
 
-    /** The same at another level of the codec. */
+    /** Creates an accumulator with an explicit compression level. */
     public PartitionAccumulator(int batchBytes, Compression compression, int level, long namedId) {
         this.level = level;
         this.batchBytes = batchBytes;
@@ -73,8 +73,8 @@ public final class PartitionAccumulator implements BatchSource {
     }
 
     /**
-     * The record with this outcome is the next: closes the open batch if it may not be in it by its sequence. Each
-     * record has to be offered, whatever becomes of it, so that the leader is told of one that got lost on the way.
+     * Offers a named producer's next record, and closes the open batch if its sequence cannot follow in it. Every
+     * record must be offered, even one that then fails, so that the leader can detect a missing one.
      */
     public void prepareFor(RecordOutcome next) {
         if (namedId == SenderConfig.NO_NAME) {
@@ -94,7 +94,7 @@ public final class PartitionAccumulator implements BatchSource {
         return isNoneMissing && NamedProducerId.epochOf(next.sequence()) == NamedProducerId.epochOf(added);
     }
 
-    /** The record that was offered last will not be written, and those behind it may be. */
+    /** Withdraws the last offered record, so that later records may be written without it. */
     public void passOver() {
         offered = offeredBefore;
     }
@@ -117,8 +117,8 @@ public final class PartitionAccumulator implements BatchSource {
     }
 
     /**
-     * Adds a record; see {@link BatchBuilder#append(long, byte[], byte[], List)}. Unless the answer is ADDED, {@link
-     * #opened} is to be called next: so only the first record of a batch needs the clock.
+     * Adds a record; see {@link BatchBuilder#append(long, byte[], byte[], List)}. Unless it returns ADDED, call
+     * {@link #opened} next. That way only a batch's first record reads the clock.
      */
     public Appended append(
             long timestampMs, byte[] key, byte[] value, List<RecordHeader> headers, RecordOutcome outcome) {
@@ -146,8 +146,8 @@ public final class PartitionAccumulator implements BatchSource {
     }
 
     /**
-     * All records are done. A producer with a name gives up its buffer, because a broker runs one for each of thousands of
-     * publishers.
+     * Releases a named producer's buffer when it has no pending records, because a broker runs one for each of
+     * thousands of publishers.
      */
     public void idle() {
         if (namedId != SenderConfig.NO_NAME && builder.isEmpty()) {
@@ -156,7 +156,7 @@ public final class PartitionAccumulator implements BatchSource {
         }
     }
 
-    /** Tells when the open batch got its first record. */
+    /** Records when the open batch got its first record. */
     public void opened(long nowMs) {
         openedMs = nowMs;
     }

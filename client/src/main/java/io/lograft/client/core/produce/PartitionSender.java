@@ -9,30 +9,29 @@ import java.util.ArrayDeque;
 import java.util.List;
 
 /**
- * Sends the batches of one partition to its leader, in order, and sends them again until they are acknowledged.
+ * The producer's state machine for one partition. It sends batches to the leader in order, and retries until they are
+ * acknowledged.
  *
- * <p>The batches that were sent and not acknowledged are kept in order. Either all of them are outstanding at the
- * leader or none is: whatever goes wrong with one, all are sent again, in order and with the same sequences, so that an
- * idempotent producer's records keep their order and leave no duplicate. When a batch has to be given up, its sequence
- * would leave a gap; then the batches behind it go on under a fresh identity. A batch that may have been written (it is
- * <em>uncertain</em>) is never sent under another identity: giving it up fails all that was sent behind it, too.
+ * <p>Either all unacknowledged batches are outstanding at the leader, or none is. After any error all are resent, in
+ * order and with the same sequences, so an idempotent producer keeps its order and creates no duplicates. A batch that
+ * fails permanently would leave a sequence gap, so later batches continue under a new producer identity. A batch that
+ * may have been written is <em>uncertain</em>, and is never sent under another identity. If it fails, so do all batches
+ * sent after it.
  *
- * <p>A transaction has one identity. A batch that is given up fails all others of the partition, until the next
- * transaction brings its identity.
+ * <p>A transaction has one identity. A failed batch fails all others of the partition, until the next transaction
+ * supplies its identity.
  *
- * <p>Two halves, which keep its sequences, take the place of a batch that is refused for its size.
+ * <p>A batch that is rejected as too large is split into two halves, which keep its sequences.
  *
- * <p>A producer with a name brings identity and sequences along in its batches. While the leader takes them as new, full
- * batches follow each other without waiting; after anything else, one is in flight at a time. The leader
- * compares them with its log, and refuses a batch of which it has a part, or that is too large: such a batch is sent
- * again in halves, until each is new or a duplicate; so is one that is refused for one of its records. A batch that is
- * given up for another reason may still be wanted, and nothing behind it may be written before it: the sender stops
- * (see {@link NamedStops}). Until a leader has reported that all brokers understand batches that leave sequences out,
- * such a batch goes in parts without gaps.
+ * <p>A named producer's batches carry their own identity and sequences. Full batches are pipelined while the leader
+ * accepts them as new; otherwise one is in flight at a time. The leader rejects a batch that is partly in its log, is
+ * too large, or has an invalid record. That batch is halved until each part is new, a duplicate, or a single record. If
+ * a batch fails for another reason, the application may resend it, so the sender stops (see {@link NamedStops}). A
+ * batch with sequence gaps is split into parts without gaps, until a leader reports that all brokers support gaps.
  *
- * <p>Batches are sent when nothing is in flight, or they are full, or have lingered; so they grow by themselves while
- * the brokers are busy. A producer may ask that they linger with nothing in flight, too, as long as its buffer has
- * room. Owned by: client loop.
+ * <p>A batch is sent when nothing is in flight, when it is full, or after the linger time. So batches grow while the
+ * brokers are busy. With a minimum linger they also wait when nothing is in flight, as long as the buffer has room.
+ * Owned by: client loop.
  */
 public final class PartitionSender {
     private static final int NO_LEADER = -1;
@@ -61,14 +60,14 @@ public final class PartitionSender {
     /** Null unless an invariant is broken. From then on every record fails with this, even in a new transaction. */
     private Failure violation;
 
-    /** For a producer with a name: the last sequence that is in the log, and the last one that was passed over. */
+    /** A named producer's last sequence in the log. The next field is the last one that was skipped. */
     private long lastWritten;
 
     private long lastPassedOver = RecordOutcome.NO_SEQUENCE;
-    /** All brokers understand batches that leave sequences out. */
+    /** True if all brokers support batches with sequence gaps. */
     private boolean takesGaps;
 
-    /** For a producer with a name: its last batch was new, and no batch is left of those that had to be sent again. */
+    /** True if a named producer's last batch was new, and no resent batch is still pending. */
     private boolean isPipelining;
 
     public PartitionSender(TopicPartition partition, SenderConfig config, BatchSource source) {
@@ -151,7 +150,7 @@ public final class PartitionSender {
         return List.copyOf(unacknowledged);
     }
 
-    /** Why the oldest batch is not acknowledged yet, as far as that was told; null where nothing waits for a reason. */
+    /** Returns why the oldest batch is not acknowledged yet, or null if no reason is known. */
     public Failure holdUp() {
         ProducerBatch head = unacknowledged.peek();
         if (head != null && head.lastRefusal != null) {
@@ -168,7 +167,7 @@ public final class PartitionSender {
         return lingersUntilMs() == timeMs;
     }
 
-    /** Whether all brokers are known to understand batches that leave sequences out. */
+    /** Returns true if all brokers are known to support batches with sequence gaps. */
     public boolean takesGaps() {
         return takesGaps;
     }
@@ -238,14 +237,17 @@ public final class PartitionSender {
     }
 
     /**
-     * The partition knows nothing of a producer with a name, though it has acknowledged the previous batch: it forgets
-     * those that write nothing for long, and takes the batch as a first one.
+     * Returns true if the partition has expired this named producer after acknowledging its previous batch. The batch
+     * must then be sent as a first one.
      */
     private boolean isForgotten(ProducerBatch batch) {
         return config.isNamed() && batch.previousSequence != 0 && batch.previousSequence == lastWritten;
     }
 
-    /** A refusal may overtake the acknowledgements of batches before it, which wait for replicas. */
+    /**
+     * Marks the earlier outstanding batches as uncertain. A rejection can overtake their acknowledgements, which wait
+     * for replicas.
+     */
     private void markEarlierUncertain(ProducerBatch refused) {
         for (ProducerBatch batch : unacknowledged) {
             if (batch == refused) {
@@ -263,7 +265,7 @@ public final class PartitionSender {
         }
     }
 
-    /** Nothing is outstanding any more; everything is to be sent again. */
+    /** Marks all unacknowledged batches to be resent. */
     private void recall(boolean mayBeWritten) {
         isPipelining = false;
         for (ProducerBatch batch : unacknowledged) {
@@ -288,7 +290,7 @@ public final class PartitionSender {
         identity = null;
     }
 
-    /** Fails a batch, and the batches that can no longer be written behind it with certainty. */
+    /** Fails a batch, and any later batches that can no longer be written safely. */
     private void giveUp(ProducerBatch batch, Failure failure, List<SenderEffect> effects) {
         recall(false);
         if (config.isNamed() && NamedStops.isCausedBy(failure.code(), batch.hasOwnTime())) {
@@ -527,8 +529,8 @@ public final class PartitionSender {
     }
 
     /**
-     * Only a part of the batch is refused, or it as a whole. Without a name a batch that may have been written stays
-     * whole, since only as a whole it is recognised.
+     * Returns true if splitting the batch may fix this error. Unless the producer is named, an uncertain batch is not
+     * split, because only the whole batch is recognized as a duplicate.
      */
     private boolean isFixedBySplitting(ProducerBatch batch, ErrorCode code) {
         return config.isNamed()
@@ -536,7 +538,10 @@ public final class PartitionSender {
                 : code == ErrorCode.RECORD_TOO_LARGE && !batch.isUncertain;
     }
 
-    /** A record must not fail for the fault of another, which may be another client's in the simple API. */
+    /**
+     * Returns true if the batch should be split to save its valid records. In the simple API, the invalid one may be
+     * another client's.
+     */
     private boolean hasSoundRecords(SenderEvent.Refused event) {
         ProducerBatch batch = event.batch();
         return event.blamedCount() > 0

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * A closed batch of one partition, with all that its sender remembers about it. Owned by: client loop, from the moment
- * that it was taken out of the accumulator.
+ * A closed batch of one partition in the producer, with its send and retry state. Owned by: client loop, once it has
+ * left the accumulator.
  */
 public final class ProducerBatch {
     private final byte[] bytes;
@@ -25,18 +25,18 @@ public final class ProducerBatch {
     private final int reservedBytes;
     private final RecordOutcome[] outcomes;
 
-    /** True from sending until an answer, or until the answer can no longer be hoped for. */
+    /** True while a response to the batch is expected. */
     boolean isOutstanding;
     /** True once some copy of the batch may have been appended without our knowing. */
     boolean isUncertain;
-    /** Number of the newest copy sent; an answer to an older copy that refuses it says nothing about this one. */
+    /** The id of the latest send. Rejections of earlier sends are ignored. */
     long correlationId = -1;
 
     ProducerIdentity identity;
     int baseSequence = -1;
     long sentMs;
     Failure lastRefusal;
-    /** For a producer with a name: the sequence that it sent to the partition before the batch, 0 for none. */
+    /** The last sequence that a named producer sent to the partition before this batch; 0 for none. */
     long previousSequence;
 
     private boolean isDone;
@@ -85,12 +85,12 @@ public final class ProducerBatch {
         return outcomes[recordCount - 1].sequence();
     }
 
-    /** False where the client set the first record's timestamp. */
+    /** Returns true if the application, not the SDK, set the first record's timestamp. */
     boolean hasOwnTime() {
         return outcomes[0].hasOwnTime();
     }
 
-    /** The sequence that a producer with a name sent to the partition before the batch, 0 for none. */
+    /** Returns the last sequence that a named producer sent to the partition before this batch, or 0. */
     public long previousSequence() {
         return previousSequence;
     }
@@ -121,8 +121,8 @@ public final class ProducerBatch {
     }
 
     /**
-     * Two batches with the first and the second half of the records, which take this one's place; it has at least two.
-     * They keep its producer, and whether it may have been written.
+     * Splits a batch of at least two records into halves that replace it. They inherit its producer identity and its
+     * uncertainty.
      */
     List<ProducerBatch> halves() {
         RecordBatch whole = RecordBatch.of(bytes);
@@ -134,15 +134,14 @@ public final class ProducerBatch {
         return halves;
     }
 
-    /** True if the sequences of a producer with a name leave some out between the first record and the last. */
+    /** Returns true if a named producer's sequences in this batch have gaps. */
     public boolean leavesOut() {
         return lastSequence() - firstSequence() >= recordCount;
     }
 
     /**
-     * The options for a batch of a producer with a name. The header tells the last sequence and how many records there
-     * are, so its base sequence is what it would be without gaps: never below the first record's, and in the same
-     * epoch.
+     * Returns the options for a named producer's batch. The header must yield the last sequence, so the base sequence
+     * is computed as if there were no gaps. It is never below the first record's, and is in the same epoch.
      */
     static BatchOptions namedOptions(Compression compression, long namedId, long lastSequence, int count) {
         return BatchOptions.idempotent(
@@ -191,7 +190,7 @@ public final class ProducerBatch {
         return (header.baseSequence() + index) & Integer.MAX_VALUE;
     }
 
-    /** Tells every record that it was acknowledged. The first outcome counts. */
+    /** Completes all records as acknowledged, unless the batch is already done. */
     public void acknowledge(BatchAck ack) {
         if (!isDone) {
             isDone = true;
@@ -201,7 +200,7 @@ public final class ProducerBatch {
         }
     }
 
-    /** Tells every record that it failed. The first outcome counts. */
+    /** Fails all records, unless the batch is already done. */
     public void fail(Failure failure) {
         if (!isDone) {
             isDone = true;

@@ -2,7 +2,10 @@ package io.lograft.client.core.produce;
 
 import io.lograft.model.Failure;
 
-/** Receives the outcome of one record, once. Called on the client's event loop: must not block. */
+/**
+ * The producer's internal callback for one record. It receives the acknowledgement or the failure exactly once, and
+ * carries a named producer's sequence. Called on the client's event loop, so it must not block.
+ */
 public interface RecordOutcome {
     /** The sequence of a record whose producer has no name. */
     long NO_SEQUENCE = -1;
@@ -13,14 +16,17 @@ public interface RecordOutcome {
     }
 
     /**
-     * Number of the run that the record belongs to. In a run the producer left no sequence out, in all partitions
-     * together; a batch is of one run, as its leader takes each sequence between the first and the last for written.
+     * Returns the id of the record's sequence range, within which the producer skipped no sequence across all
+     * partitions. A batch stays in one range, because its leader treats every sequence from its first to its last as
+     * written.
      */
     default long run() {
         return 0;
     }
 
-    /** False where the client set the record's timestamp, so that a wrong clock is to blame for one that is refused. */
+    /**
+     * Returns true if the application set the timestamp. Otherwise a rejected timestamp means that a clock is wrong.
+     */
     default boolean hasOwnTime() {
         return true;
     }
@@ -28,6 +34,6 @@ public interface RecordOutcome {
     /** The record was acknowledged; {@code index} is its place within the batch. */
     void acknowledged(BatchAck ack, int index);
 
-    /** The record was not acknowledged; it may have been written all the same where the outcome is unknown. */
+    /** Reports that the record failed. It may still have been written if the outcome is unknown. */
     void failed(Failure failure);
 }

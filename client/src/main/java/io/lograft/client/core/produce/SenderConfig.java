@@ -1,17 +1,17 @@
 package io.lograft.client.core.produce;
 
 /**
- * How a partition's batches are sent.
+ * The configuration of a producer's {@link PartitionSender}.
  *
  * @param inFlightMax greatest number of unacknowledged batches; the brokers recognise retries of the last five
  * @param lingerMs how long an open batch may wait for more records while others are in flight
  * @param deliveryTimeoutMs after this time since its first record a batch fails
- * @param suspectAfterMs after this time without an answer the leader is taken for hung, and metadata asked elsewhere
+ * @param suspectAfterMs after this time without a response the leader counts as hung, and metadata is requested from
+ *     another broker
  * @param isIdempotent retries leave no duplicates; else only one batch is in flight, so that retries keep the order
  * @param isAnswered false for acks=none: a batch counts as done once it was sent
- * @param namedId the id of a producer with a name, which goes with the sequences that the records bring along;
- *     {@link #NO_NAME} for others
- * @param lingerMinMs how long an open batch waits even then, unless the batches of other partitions leave
+ * @param namedId the id of a named producer, or {@link #NO_NAME}
+ * @param lingerMinMs how long an open batch waits even with none in flight, unless other partitions' batches are sent
  */
 public record SenderConfig(
         int inFlightMax,
@@ -22,7 +22,7 @@ public record SenderConfig(
         boolean isAnswered,
         long namedId,
         long lingerMinMs) {
-    /** As many batches per producer and partition are remembered by the brokers. */
+    /** Brokers keep this many batches per producer and partition to detect duplicates. */
     public static final int IN_FLIGHT_MAX = 5;
 
     /** The id of a producer without a name. */
@@ -41,7 +41,7 @@ public record SenderConfig(
         }
     }
 
-    /** For a producer whose batches leave at once when none is in flight. */
+    /** Creates a configuration without a minimum linger. */
     public SenderConfig(
             int inFlightMax,
             long lingerMs,
@@ -53,7 +53,7 @@ public record SenderConfig(
         this(inFlightMax, lingerMs, deliveryTimeoutMs, suspectAfterMs, isIdempotent, isAnswered, namedId, 0);
     }
 
-    /** The same without a name. */
+    /** Creates a configuration without a minimum linger, for a producer that is not named. */
     public SenderConfig(
             int inFlightMax,
             long lingerMs,

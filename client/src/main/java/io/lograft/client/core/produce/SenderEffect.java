@@ -2,16 +2,16 @@ package io.lograft.client.core.produce;
 
 import io.lograft.model.Failure;
 
-/** The actions that a {@link PartitionSender} asks for, in this order. */
+/** The actions that a producer's {@link PartitionSender} returns, to be carried out in order. */
 public sealed interface SenderEffect {
 
     /** Send the batch on the stream to the broker, behind all that was sent there before. */
     record Send(ProducerBatch batch, int broker, int leaderEpoch) implements SenderEffect {}
 
-    /** Tell the batch's records, and free its memory. */
+    /** Acknowledge the batch's records, and free its memory. */
     record Acknowledge(ProducerBatch batch, BatchAck ack) implements SenderEffect {}
 
-    /** Tell the batch's records, and free its memory. */
+    /** Fail the batch's records, and free its memory. */
     record Fail(ProducerBatch batch, Failure failure) implements SenderEffect {}
 
     /** Refuse records added from now on, and wake the sender, which fails those added before. */
@@ -23,6 +23,6 @@ public sealed interface SenderEffect {
     /** Send {@link SenderEvent.Wake} at this time. */
     record WakeAt(long timeMs) implements SenderEffect {}
 
-    /** The broker does not answer, or does not know better: learn metadata from another one. */
+    /** The broker does not respond or may have stale metadata, so get metadata from another one. */
     record SuspectBroker(int broker) implements SenderEffect {}
 }

@@ -2,7 +2,7 @@ package io.lograft.client.core.produce;
 
 import io.lograft.model.Failure;
 
-/** The inputs of a {@link PartitionSender}. */
+/** The inputs of a producer's {@link PartitionSender}. */
 public sealed interface SenderEvent {
 
     /** Records wait, or time has passed. */
@@ -10,12 +10,12 @@ public sealed interface SenderEvent {
         public static final Wake INSTANCE = new Wake();
     }
 
-    /** A record found the producer's buffer full, which lingering records would keep so. */
+    /** The producer's buffer is full, so the minimum linger must end to free it. */
     record BufferFull() implements SenderEvent {
         public static final BufferFull INSTANCE = new BufferFull();
     }
 
-    /** The least wait of another partition has ended, and the records that wait now may share its requests. */
+    /** Another partition's minimum linger has ended, and this partition's records may share its requests. */
     record OthersLeave() implements SenderEvent {
         public static final OthersLeave INSTANCE = new OthersLeave();
     }
@@ -40,7 +40,7 @@ public sealed interface SenderEvent {
         }
     }
 
-    /** All brokers understand batches that leave sequences out, as a leader says in its answers. */
+    /** A leader has reported that all brokers support batches with sequence gaps. */
     record TakesGaps() implements SenderEvent {
         public static final TakesGaps INSTANCE = new TakesGaps();
     }

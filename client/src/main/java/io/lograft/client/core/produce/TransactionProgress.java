@@ -4,7 +4,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 
 /**
- * Where a transactional producer stands, and what its application must do after a failure.
+ * The state machine of a transactional producer. It also decides what the application must do after a failure.
  *
  * <pre>
  * READY       begin                            OPEN
@@ -17,8 +17,8 @@ import io.lograft.model.Failure;
  * COMMITTING, ABORTING   any other refusal     ENDED
  * </pre>
  *
- * <p>Methods return null if the caller may go on, and throw IllegalStateException for calls in a wrong order. Owned by:
- * the producer's thread.
+ * <p>Methods return null if the caller may continue, and throw IllegalStateException if called in the wrong order.
+ * Owned by: the producer's thread.
  */
 public final class TransactionProgress {
     /** What the application does next. */
@@ -57,7 +57,7 @@ public final class TransactionProgress {
         return setback;
     }
 
-    /** Before a record or an offset is sent. */
+    /** Checks that a record or an offset may be sent, and records the write. */
     public Setback write() {
         checkBegun();
         hasWrites |= phase == Phase.OPEN;
@@ -65,14 +65,14 @@ public final class TransactionProgress {
     }
 
     /**
-     * A record or an offset has failed. Even after PRODUCER_FENCED the application aborts: a partition says the same after
-     * a timeout, and only the coordinator knows the difference.
+     * Records that a record or an offset has failed. The application must abort even after PRODUCER_FENCED, because a
+     * partition also returns that after a timeout. Only the coordinator can distinguish the two.
      */
     public Setback writeFailed(Failure failure) {
         return phase == Phase.OPEN ? fail(Phase.FAILED, failure, Next.ABORT) : setback;
     }
 
-    /** Before the commit is sent; all records have their outcome. */
+    /** Starts the commit. Call it after all records have completed, and before the request is sent. */
     public Setback commit() {
         checkBegun();
         if (phase != Phase.OPEN && phase != Phase.COMMITTING) {
@@ -82,7 +82,7 @@ public final class TransactionProgress {
         return null;
     }
 
-    /** Before the abort is sent. Without a transaction there is nothing to do. */
+    /** Starts the abort. Call it before the request is sent. Without a transaction there is nothing to send. */
     public Setback abort() {
         if (phase == Phase.COMMITTING || phase == Phase.ENDED) {
             return setback;
@@ -91,7 +91,7 @@ public final class TransactionProgress {
         return null;
     }
 
-    /** False if the coordinator cannot know of the transaction, so that it need not hear of its end. */
+    /** Returns false if nothing was sent in the transaction, so that ending it needs no request. */
     public boolean hasWrites() {
         return hasWrites;
     }

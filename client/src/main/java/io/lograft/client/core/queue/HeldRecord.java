@@ -3,7 +3,10 @@ package io.lograft.client.core.queue;
 import io.lograft.model.PartitionId;
 import java.nio.ByteBuffer;
 
-/** One delivery of a record. If the record is delivered again, that is another object. The shell adds the content. */
+/**
+ * A queue worker's lease on one record, with its state and expiry. A redelivery gets a new object. The shell's subclass
+ * adds the record's content.
+ */
 public class HeldRecord {
     enum State {
         /** It waits for an earlier record of its key. */
@@ -11,7 +14,7 @@ public class HeldRecord {
         READY,
         /** The application has it. */
         RUNNING,
-        /** The worker has said its last word. */
+        /** The worker has settled it. */
         SETTLED,
         LOST
     }

@@ -9,7 +9,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The unsettled records of a worker. Of each key, only the first is ready or running. */
+/**
+ * Tracks the records that a queue worker has leased and not settled. For key order, only the first record of each key
+ * is ready or running.
+ */
 final class HeldRecords<R extends HeldRecord> {
     private final Map<PartitionId, OfPartition<R>> partitions = new HashMap<>();
 
@@ -48,7 +51,7 @@ final class HeldRecords<R extends HeldRecord> {
         readyCount++;
     }
 
-    /** Null if no record is ready. */
+    /** Returns the first ready record, or null. */
     R firstReady() {
         while (!ready.isEmpty() && ready.peek().state != HeldRecord.State.READY) {
             ready.poll();
@@ -116,19 +119,19 @@ final class HeldRecords<R extends HeldRecord> {
         }
     }
 
-    /** Null if that offset is not held. */
+    /** Returns the leased record at this offset, or null. */
     R at(PartitionId partition, long offset) {
         OfPartition<R> held = partitions.get(partition);
         return held == null ? null : held.byOffset.get(offset);
     }
 
-    /** A copy. */
+    /** Returns a copy of the list of the partition's records. */
     List<R> of(PartitionId partition) {
         OfPartition<R> held = partitions.get(partition);
         return held == null ? new ArrayList<>() : new ArrayList<>(held.byOffset.values());
     }
 
-    /** A copy. */
+    /** Returns a copy of the list of all records. */
     List<R> all() {
         List<R> all = new ArrayList<>();
         partitions.values().removeIf(held -> held.byOffset.isEmpty());

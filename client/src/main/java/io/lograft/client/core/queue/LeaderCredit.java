@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Gives a worker's free places to the leaders that have work. A leader that answers without records gets no credit until
- * it says that it has some. So a worker with one free place neither gets a record from each leader, nor waits at an
- * empty one.
+ * Distributes a queue worker's free slots as credit among the partition leaders that have records. A leader that
+ * responds without records gets no credit until it announces some. So a worker with one free slot neither gets a record
+ * from every leader, nor waits at an empty one.
  */
 final class LeaderCredit {
     private static final Backoff PAUSES = new Backoff(50, 1_000);
@@ -31,14 +31,14 @@ final class LeaderCredit {
 
     private int outstanding;
 
-    /** These are the leaders now, and their partitions have changed. */
+    /** Sets the current leaders. Their partitions have changed, so each may have records. */
     void assign(Collection<Integer> leaders) {
         accounts.keySet().retainAll(leaders);
         leaders.forEach(leader -> accounts.computeIfAbsent(leader, id -> new Account()).hasWork = true);
         outstanding = accounts.values().stream().mapToInt(one -> one.credit).sum();
     }
 
-    /** Shares the places among the leaders that take credit. */
+    /** Divides the free slots among the leaders that can take credit. */
     Map<Integer, Integer> grant(int free, long nowMs) {
         List<Integer> takers = accounts.keySet().stream()
                 .filter(leader -> accounts.get(leader).takesCredit(nowMs))
@@ -57,7 +57,7 @@ final class LeaderCredit {
         return grants;
     }
 
-    /** Gives one place to a leader that has no credit. */
+    /** Grants one slot to a leader that has no credit. */
     void grantOne(int leader) {
         accounts.get(leader).credit = 1;
         outstanding++;
@@ -73,14 +73,14 @@ final class LeaderCredit {
         account.failures = 0;
     }
 
-    /** The leader is left alone for a time that grows with each failure in a row. */
+    /** Reclaims the leader's credit, and backs off for longer after each consecutive failure. */
     void failed(int leader, long nowMs) {
         Account account = takeBack(leader);
         account.hasWork = true;
         account.pausedUntilMs = nowMs + PAUSES.delayMs(++account.failures);
     }
 
-    /** A broker that no longer leads may still answer. */
+    /** Reclaims a broker's credit. The broker may be unknown, because a former leader can still respond. */
     private Account takeBack(int leader) {
         Account account = accounts.getOrDefault(leader, new Account());
         outstanding -= account.credit;

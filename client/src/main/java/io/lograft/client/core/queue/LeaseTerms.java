@@ -1,7 +1,7 @@
 package io.lograft.client.core.queue;
 
 /**
- * What a leader says about the leases of one partition.
+ * The lease duration, renewability and retention that a leader reports to a queue worker for one partition.
  *
  * @param retentionMs of the topic; -1 for none
  */

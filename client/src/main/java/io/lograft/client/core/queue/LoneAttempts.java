@@ -3,9 +3,10 @@ package io.lograft.client.core.queue;
 import io.lograft.client.core.queue.WorkerEffect.Company;
 
 /**
- * Makes room for a record that may kill its worker. Once a leader says that such a record waits, the worker takes no
- * others. It finishes those that it has, and then asks that leader for the one record. Meanwhile it asks from time to time
- * whether the record still waits, so that a long job does not stop a worker for a record that another one has taken.
+ * Makes a queue worker run a suspected poison record alone, because it may crash the worker. Once a leader announces
+ * such a record, the worker takes no others, finishes those that it has, and then requests that record. Meanwhile it
+ * checks periodically that the record still waits, so that a long job does not block the worker after another one has
+ * taken it.
  */
 final class LoneAttempts {
     static final long ASK_AGAIN_MS = 1_000;
@@ -14,13 +15,13 @@ final class LoneAttempts {
     private int leader = NONE;
     private long askAgainMs;
 
-    /** What the unanswered credit at {@link #leader} was for, or null. */
+    /** The isolation of the pending request to {@link #leader}, or null. */
     private Company asked;
 
     /** True from the request for the record until the worker holds nothing again. */
     private boolean isAlone;
 
-    /** The worker as it stands. It is idle if it neither holds records nor has asked for any. */
+    /** The worker's current state. It is idle if it neither holds records nor has requested any. */
     record Standing(boolean isIdle, boolean isConfirmed, boolean wantsRecords) {}
 
     /** True while the worker must not ask for ordinary records. */
@@ -43,7 +44,7 @@ final class LoneAttempts {
         }
     }
 
-    /** The broker has failed, or leads nothing any more. */
+    /** Stops waiting for a broker that has failed or no longer leads. */
     void forget(int broker) {
         if (broker == leader) {
             leader = NONE;
@@ -52,12 +53,12 @@ final class LoneAttempts {
     }
 
     void follow(Standing worker, long nowMs) {
-        // The wait for its confirmation begins when the lone attempt ends.
+        // The wait for its confirmation begins when the isolated attempt ends.
         askAgainMs = isAlone ? nowMs + ASK_AGAIN_MS : askAgainMs;
         isAlone &= !worker.isIdle();
     }
 
-    /** What to ask {@link #leader} for now; null for nothing. */
+    /** Returns the isolation to request from {@link #leader} now, or null if no request is due. */
     Company due(Standing worker, long nowMs) {
         if (leader == NONE || asked != null || !worker.wantsRecords()) {
             return null;

@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/** The offsets from the first to the last, both included. */
+/** An inclusive range of offsets in a queue worker's settlements and leases. */
 public record OffsetRun(long first, long last) {
 
-    /** Joins offsets, which may come in any order and twice. */
+    /** Merges offsets into ranges. They may be unordered and contain duplicates. */
     static List<OffsetRun> of(LongStream offsets) {
         long[] sorted = offsets.sorted().distinct().toArray();
         List<OffsetRun> runs = new ArrayList<>();

@@ -1,11 +1,11 @@
 package io.lograft.client.core.queue;
 
 /**
- * How many records a worker takes beyond its free places: as many as it has lately finished in one short window. A worker
- * with slow records takes none, so that it holds nothing that another worker could begin.
+ * Estimates how many records a queue worker should prefetch beyond its free slots: as many as it recently finished in
+ * one short window. A slow worker prefetches none, so that it holds no record that another worker could start.
  *
- * <p>The window is measured twice. By the clock, it counts the work of all handlers. By the handlers' own time, it leaves
- * out the waits for the leader. Otherwise a worker whose leader is further away than the window would stay at one record.
+ * <p>The window is measured in two ways. Elapsed time counts the work of all handlers. Handler time excludes the waits
+ * for the leader; without it, a worker whose round trip exceeds the window would stay at one record.
  */
 final class Prefetch {
     private static final long WINDOW_MS = 50;

@@ -10,20 +10,21 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The settlements that leaders have not confirmed. Those of a partition go together, as runs of offsets. After a failure
- * or a change of leader they are sent again, and the worker then also shows the leases that it still holds.
+ * Holds a queue worker's settlements until the leaders confirm them. Those of one partition are sent together as offset
+ * ranges. After a failure or a leader change they are resent, and the worker also reclaims the leases that it still
+ * holds.
  */
 final class SettlementOutbox<R extends HeldRecord> {
     private static final long RETRY_AFTER_MS = 100;
 
-    /** {@code sequence} tells which of two entries about one offset is the later. */
+    /** A pending settlement. {@code sequence} orders the entries for the same offset. */
     record Entry<R extends HeldRecord>(long sequence, R record, WorkerVerdict verdict) {
         boolean isRenewal() {
             return verdict.kind() == WorkerVerdict.Kind.RENEW;
         }
     }
 
-    /** A request under way. {@code shown} are the held records whose leases it reclaims. */
+    /** A request in flight. {@code shown} are the records whose leases it reclaims. */
     record Sent<R extends HeldRecord>(int leader, PartitionId partition, List<Entry<R>> entries, List<R> shown) {}
 
     private static final class Waiting<R extends HeldRecord> {
@@ -50,7 +51,10 @@ final class SettlementOutbox<R extends HeldRecord> {
         return waiting.computeIfAbsent(partition, id -> new Waiting<>());
     }
 
-    /** The partition's leader may not know this worker's leases, or what was sent about them. */
+    /**
+     * Resends the partition's settlements and reclaims its leases at the next flush, because its leader may not know
+     * them.
+     */
     void startOver(PartitionId partition) {
         Waiting<R> next = waitingOf(partition);
         next.mustReclaim = true;
@@ -69,7 +73,7 @@ final class SettlementOutbox<R extends HeldRecord> {
         waitingOf(partition).notBeforeMs = nowMs + RETRY_AFTER_MS;
     }
 
-    /** Null if the request was given up since. */
+    /** Removes and returns the request of a response, or null if it was abandoned. */
     Sent<R> answered(long number) {
         return sent.remove(number);
     }
@@ -85,7 +89,7 @@ final class SettlementOutbox<R extends HeldRecord> {
         return waiting.remove(partition).entries;
     }
 
-    /** Sends what waits for partitions that have a leader. */
+    /** Sends the pending settlements of partitions that have a leader. */
     void flush(Map<PartitionId, ClusterView.Partition> leaders, long nowMs, List<WorkerEffect<R>> effects) {
         waiting.entrySet().removeIf(one -> {
             int leader = leaders.containsKey(one.getKey())
@@ -113,7 +117,7 @@ final class SettlementOutbox<R extends HeldRecord> {
         effects.add(new WorkerEffect.Settle<>(leader, lastNumber, partition, reclaim, runs(entries)));
     }
 
-    /** Sorts by offset, and leaves out what was said about a lease that has ended, as it would hit the next lease. */
+    /** Sorts the entries by offset, and drops those of ended leases, which would otherwise apply to the next lease. */
     private List<Entry<R>> current(List<Entry<R>> entries, List<WorkerEffect<R>> effects) {
         entries.removeIf(entry -> entry.isRenewal() && !entry.record().isHeld());
         entries.sort(Comparator.<Entry<R>>comparingLong(entry -> entry.record().offset)

@@ -13,15 +13,15 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * One worker of a queue. The shell tells it what the application and the leaders do, and calls {@link #poll} when {@link
- * #needsPoll} says so, after news from a leader, and at {@link #nextPollMs}.
+ * The pure core of a queue worker in the SDK. The shell passes it the events of the application and the leaders. It
+ * calls {@link #poll} when {@link #needsPoll} is true, after a leader's message, and at {@link #nextPollMs}.
  *
  * <ul>
- *   <li>It asks for as many records as the application waits for, and a {@link Prefetch}.
- *   <li>A key's records begin one at a time. If one is not acknowledged, the later ones go back untried.
- *   <li>A record that has not begun soon after its arrival goes back untried, so that another worker can have it.
- *   <li>Settlements wait a moment for more, unless the worker has nothing else to do.
- *   <li>A record that may kill its worker runs with nothing beside it. See {@link LoneAttempts}.
+ *   <li>It requests as many records as the application waits for, plus what {@link Prefetch} allows.
+ *   <li>A key's records start one at a time. If one is not acknowledged, the later ones are released untried.
+ *   <li>A record that has not started soon after its arrival is released untried, so that another worker can take it.
+ *   <li>Settlements linger briefly for batching, unless the worker is idle.
+ *   <li>A record that may crash its worker runs alone. See {@link LoneAttempts}.
  * </ul>
  */
 public final class WorkerCore<R extends HeldRecord> {
@@ -69,7 +69,7 @@ public final class WorkerCore<R extends HeldRecord> {
         wanted += more;
     }
 
-    /** From now on the leases of running records are renewed. */
+    /** Turns on the automatic renewal of running records' leases. */
     public void renewByItself() {
         renewsByItself = true;
     }
@@ -82,13 +82,13 @@ public final class WorkerCore<R extends HeldRecord> {
                 record.sinceMs = nowMs;
                 return record;
             }
-            // The process has stood still, and another worker may have the key by now.
+            // The process was stalled, and another worker may have the key by now.
             lose(record, EXPIRED, nowMs);
         }
         return null;
     }
 
-    /** Takes the application's word on a record. False if the record is settled already, or lost. */
+    /** Applies the application's settlement. Returns false if the record is already settled or lost. */
     public boolean settle(R record, WorkerVerdict verdict, long nowMs) {
         if (record.state != HeldRecord.State.RUNNING) {
             return false;
@@ -161,7 +161,7 @@ public final class WorkerCore<R extends HeldRecord> {
 
     // ---- the leaders
 
-    /** These are the partitions of the worker's topics now. */
+    /** Sets the current partitions of the worker's topics, with their leaders. */
     public void assign(Map<PartitionId, ClusterView.Partition> now, long nowMs) {
         leaders.forEach((partition, before) -> {
             if (!now.containsKey(partition)) {
@@ -181,7 +181,7 @@ public final class WorkerCore<R extends HeldRecord> {
     }
 
     /**
-     * What a leader's answer says besides its records.
+     * The flags in a leader's response.
      *
      * @param hasFailed true if a partition could not be served
      * @param wantsIdleWorker true if a record waits for a worker that runs nothing beside it
@@ -189,7 +189,7 @@ public final class WorkerCore<R extends HeldRecord> {
     public record Remarks(boolean hasFailed, boolean wantsIdleWorker) {}
 
     /**
-     * A leader has answered its credit.
+     * Handles a leader's response to a credit grant.
      *
      * @param unusable leased records that the shell could not read
      */
@@ -228,7 +228,7 @@ public final class WorkerCore<R extends HeldRecord> {
         credit.hasWork(leader);
     }
 
-    /** A leader has answered settlements. {@code failure} is null if they are stored. */
+    /** Handles a leader's response to settlements. {@code failure} is null if they are stored. */
     public void settled(long number, Failure failure, List<OffsetRun> lost, long nowMs) {
         SettlementOutbox.Sent<R> sent = outbox.answered(number);
         if (sent == null) {
@@ -261,7 +261,9 @@ public final class WorkerCore<R extends HeldRecord> {
         }
     }
 
-    /** A leader says that leases have expired. A former leader's word does not count, as they may be reclaimed. */
+    /**
+     * Handles a leader's notice of expired leases. Ignores a former leader, because the leases may have been reclaimed.
+     */
     public void expired(int leader, PartitionId partition, List<OffsetRun> offsets, long nowMs) {
         if (leaders.containsKey(partition) && leaders.get(partition).leader() == leader) {
             held.of(partition).stream()
@@ -301,7 +303,7 @@ public final class WorkerCore<R extends HeldRecord> {
                 || (lone.isMakingRoom() && lone.due(standing(), nowMs) != null);
     }
 
-    /** Returns all that is to be done now. A leader's settlements come before its credit. */
+    /** Returns the effects that are due. A leader's settlements come before its credit. */
     public List<WorkerEffect<R>> poll(long nowMs) {
         if (nowMs >= sweepMs) {
             sweepMs = nowMs + SWEEP_MS;
@@ -357,7 +359,10 @@ public final class WorkerCore<R extends HeldRecord> {
         return nowMs >= flushMs || lingering >= LINGERING_MAX || held.runningCount() + held.readyCount() == 0;
     }
 
-    /** Records that wait for their key fill no place of the application, so they count only against the prefetch. */
+    /**
+     * Returns how many records to request. Records that wait for their key occupy no application slot, so they count
+     * only against the prefetch.
+     */
     private int free(long nowMs) {
         if (isStopping || lone.isMakingRoom()) {
             return 0;
@@ -365,12 +370,12 @@ public final class WorkerCore<R extends HeldRecord> {
         int ahead = held.unbegunBytes() < PREFETCH_BYTES_MAX ? prefetch.records(nowMs) : 0;
         int forPlaces = wanted - held.readyCount() - credit.outstanding();
         int forPrefetch = ahead - held.unbegunCount() - credit.outstanding();
-        // Half the prefetch at a time makes for large answers.
+        // Refilling half the prefetch at a time gives large responses.
         int free = forPlaces > 0 || 2 * forPrefetch >= ahead ? Math.max(forPlaces, forPrefetch) : 0;
         return Math.max(0, Math.min(free, recordsMax));
     }
 
-    /** {@link Long#MAX_VALUE} if only an event can give it something to do. */
+    /** Returns when to poll next, or {@link Long#MAX_VALUE} if only an event can create work. */
     public long nextPollMs(long nowMs) {
         boolean isBusy = held.runningCount() + held.unbegunCount() > 0
                 || outbox.hasWaiting()

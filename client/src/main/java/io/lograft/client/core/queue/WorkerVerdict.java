@@ -1,9 +1,9 @@
 package io.lograft.client.core.queue;
 
 /**
- * What a worker says about a record.
+ * How a queue worker settles a record: acknowledge, retry, reject, renew or release.
  *
- * @param pauseMs before the next attempt; {@link #BY_QUEUE} for the queue's own pause
+ * @param pauseMs the backoff before the next attempt; {@link #BY_QUEUE} for the queue's default
  */
 public record WorkerVerdict(Kind kind, long pauseMs, String reason) {
     public static final long BY_QUEUE = -1;
@@ -11,7 +11,7 @@ public record WorkerVerdict(Kind kind, long pauseMs, String reason) {
     public static final WorkerVerdict RENEW = new WorkerVerdict(Kind.RENEW, BY_QUEUE, "");
     public static final WorkerVerdict UNTRIED = new WorkerVerdict(Kind.UNTRIED, BY_QUEUE, "");
 
-    /** Brokers keep no more. */
+    /** The longest reason that brokers store. */
     private static final int REASON_CHARS_MAX = 200;
 
     public enum Kind {

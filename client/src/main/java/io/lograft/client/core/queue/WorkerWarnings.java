@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Decides when a worker warns that some of its queue's records do not come. Each leader is judged alone, so that the
- * records of one do not hide the failures of another. Owned by: client loop.
+ * Decides when a queue worker warns that some records cannot be delivered. Each leader is tracked separately, so that
+ * records from one do not hide failures of another. Owned by: client loop.
  */
 public final class WorkerWarnings {
     private final String queue;
@@ -39,8 +39,8 @@ public final class WorkerWarnings {
     }
 
     /**
-     * Records a failure that the worker retries, and returns its warning if one is due. A busy worker asks no leader, so
-     * only another failure shows that the first one is not over.
+     * Records a retried failure, and returns its warning if one is due. A busy worker sends no requests, so only
+     * another failure shows that the problem persists.
      */
     public List<String> failed(int leader, Failure failure, long nowMs) {
         String warning = "queue " + queue + " gives no records at broker " + leader + ", retrying: " + failure;

@@ -31,11 +31,14 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Calls of the classic protocol, from and to the core's types. */
+/**
+ * Sends a consumer's classic group protocol requests (join, sync, heartbeat, describe, leave) over gRPC, and converts
+ * the responses to the core's events.
+ */
 final class ClassicWire {
     private ClassicWire() {}
 
-    /** Makes a call; {@code done} gets the event that it ends with. */
+    /** Sends a request, and passes the resulting event to {@code done}. */
     static void call(
             Coordinator coordinator,
             MemberSettings settings,
@@ -73,7 +76,7 @@ final class ClassicWire {
         }
     }
 
-    /** Calls that end with an event of one number. */
+    /** Sends a request whose resulting event carries this number. */
     private record Caller(Coordinator coordinator, long number, long timeoutMs, Consumer<MemberEvent> done) {
 
         private <Q, R> void call(MethodDescriptor<Q, R> method, Q request, Function<R, MemberEvent> answered) {
@@ -86,7 +89,7 @@ final class ClassicWire {
                 try {
                     event = answered.apply(reply.answer());
                 } catch (IllegalArgumentException e) {
-                    // Bytes of another member, which the coordinator does not look into.
+                    // Another member sent invalid bytes, which the coordinator does not validate.
                     event = new MemberEvent.Refused(
                             number, new Failure(ErrorCode.INCONSISTENT_GROUP_PROTOCOL, e.getMessage()));
                 }

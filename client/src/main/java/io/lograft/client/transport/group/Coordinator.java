@@ -23,9 +23,8 @@ import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 
 /**
- * The route to the coordinator of a group or a transactional id. It looks for the coordinator where that is not known,
- * and after each failure by which it may have moved. Owned by: client loop, but the public methods may be called from
- * any thread.
+ * Sends SDK requests to the coordinator of a group or a transactional id. It looks the coordinator up at first, and
+ * after each error that suggests it has moved. Owned by: client loop, but the public methods are thread-safe.
  */
 public final class Coordinator {
     private static final long FIND_MS_MAX = 5_000;
@@ -72,7 +71,9 @@ public final class Coordinator {
                 FindTransactionCoordinatorResponse::getCoordinator);
     }
 
-    /** A producer's or a worker's request. It waits through an outage, and its failure is that of the last attempt. */
+    /**
+     * Sends a producer's or a worker's request. It retries through an outage, and reports the last attempt's failure.
+     */
     public <Q, R> CompletableFuture<Calls.Reply<R>> ask(MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
         Route<R> route = attempts -> call(method, request, attempts.timeoutMs(), reply -> {
             if (reply.failure() == null) {
@@ -88,13 +89,13 @@ public final class Coordinator {
         return session.calls().drive(route, RetryRule.HELD_BY_COORDINATOR, timeoutMs);
     }
 
-    /** An operator's request. It fails soon if there is no cluster. */
+    /** Sends an admin request, which fails fast if there is no cluster. */
     public <Q, R> CompletableFuture<Calls.Reply<R>> askAsOperator(Calls.Question<Q, R> question, long timeoutMs) {
         session.metadata().start();
         return session.calls().drive(new OperatorsRoute<>(question), RetryRule.GROUP_OPERATOR, timeoutMs);
     }
 
-    /** Makes one attempt, once the coordinator is known; {@code done} is told the outcome later, never at once. */
+    /** Makes one attempt once the coordinator is known. {@code done} is always called asynchronously. */
     <Q, R> void call(MethodDescriptor<Q, R> method, Q request, long timeoutMs, Consumer<Calls.Reply<R>> done) {
         if (brokerId != UNKNOWN) {
             send(method, request, timeoutMs, done);
@@ -143,7 +144,7 @@ public final class Coordinator {
         asking.forEach(one -> one.accept(reply.failure()));
     }
 
-    /** Looks for the coordinator before each attempt, because a refusal inside an answer may mean that it has moved. */
+    /** Looks up the coordinator before each attempt, because an error inside a response may mean that it has moved. */
     private final class OperatorsRoute<Q, R> implements Route<R> {
         private final Calls.Question<Q, R> question;
         private Failure earlier;

@@ -39,9 +39,9 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /**
- * Runs a {@link MemberCore} on the client loop and over gRPC, so that a consumer stays in its group whether its
- * application is busy or not. Changes of the application's partitions go into a queue of {@link #steps}. Public methods
- * may be called from any thread; the member's methods of the same names describe them.
+ * Runs a consumer's {@link MemberCore} on the client loop and over gRPC, so that it stays in its group even while the
+ * application is busy. Assignment changes are queued in {@link #steps}. Public methods are thread-safe, and are
+ * documented at the core's methods of the same name.
  */
 public final class GroupRuntime {
     private final Session session;
@@ -52,14 +52,16 @@ public final class GroupRuntime {
     private final MemberCore member;
     private final Consumer<ClusterView> onView;
     private final Queue<GroupStep> steps = new ConcurrentLinkedQueue<>();
-    /** Since when the application does not poll. */
+    /** When the application's last poll ended. */
     private volatile long idleSinceMs = MemberEvent.Tick.POLLING;
 
     private volatile boolean isStale;
     private volatile Failure trouble;
     private volatile BooleanSupplier isOutOfCredit = () -> false;
 
-    /** Joins nothing yet; {@code onStep} is called on the client loop when there is a new step. */
+    /**
+     * Creates a runtime that has not joined. {@code onStep} is called on the client loop for each assignment change.
+     */
     public GroupRuntime(Session session, MemberSettings settings, Runnable onStep) {
         this.session = session;
         this.loop = session.loop();
@@ -76,12 +78,12 @@ public final class GroupRuntime {
         session.metadata().start();
     }
 
-    /** Each heartbeat asks this, on the client loop. */
+    /** Sets the source of each heartbeat's out-of-credit flag. It is called on the client loop. */
     public void reportCreditBy(BooleanSupplier source) {
         isOutOfCredit = source;
     }
 
-    /** The steps for the application, in this order. */
+    /** Returns the queue of assignment changes for the application. */
     public Queue<GroupStep> steps() {
         return steps;
     }
@@ -105,14 +107,16 @@ public final class GroupRuntime {
         loop.execute(() -> member.acknowledgeLoss(step));
     }
 
-    /** The group's start in the partition is being looked up; the result has to be told the offset. */
+    /**
+     * Registers a lookup of the group's start offset in a partition. The returned callback must be given the offset.
+     */
     public LongConsumer awaitStart(PartitionId partition) {
         AtomicReference<LongConsumer> found = new AtomicReference<>();
         loop.execute(() -> found.set(member.awaitStart(partition)));
         return offset -> loop.execute(() -> found.get().accept(offset));
     }
 
-    /** The application is in poll. */
+    /** Records that the application has entered a poll. */
     public void pollStarted() {
         idleSinceMs = MemberEvent.Tick.POLLING;
         if (isStale) {
@@ -120,12 +124,12 @@ public final class GroupRuntime {
         }
     }
 
-    /** The application handles records. */
+    /** Records that the application has left a poll. */
     public void pollEnded() {
         idleSinceMs = ClientLoop.nowMs();
     }
 
-    /** Completes with null once the points are durable. */
+    /** Commits offsets. The future completes with null once they are durable. */
     public CompletableFuture<Failure> commit(Map<PartitionId, CommitPoint> points, long timeoutMs) {
         CompletableFuture<Failure> done = new CompletableFuture<>();
         loop.execute(() -> member.commit(points, timeoutMs, done::complete));
@@ -155,7 +159,7 @@ public final class GroupRuntime {
         return loop.orClosed(done);
     }
 
-    /** Why the coordinator does not take the member, or cannot be reached; empty where all is well. */
+    /** Returns why the coordinator rejects the member or cannot be reached, if so. */
     public Optional<Failure> trouble() {
         return Optional.ofNullable(trouble);
     }
@@ -167,7 +171,7 @@ public final class GroupRuntime {
         });
     }
 
-    /** Owned by: client loop. */
+    /** Connects the core to the client loop and to gRPC. Owned by: client loop. */
     private final class GrpcPort implements MemberPort {
         @Override
         public long nowMs() {

@@ -24,7 +24,10 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Messages of the group service from and to the core's types. */
+/**
+ * Converts a consumer's heartbeats, offset commits and offset fetches between Protobuf messages and the SDK core's
+ * types.
+ */
 final class GroupWire {
     private GroupWire() {}
 

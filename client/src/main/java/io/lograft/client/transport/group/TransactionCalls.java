@@ -19,7 +19,10 @@ import io.lograft.wire.ErrorCodes;
 import java.util.Map;
 import java.util.function.Function;
 
-/** The calls of one transactional producer to its coordinator and to those of groups. They block. For one thread at a time. */
+/**
+ * Sends a transactional producer's blocking requests to its transaction coordinator and to group coordinators. Not
+ * thread-safe.
+ */
 public final class TransactionCalls {
     private final Session session;
     private final String transactionalId;
@@ -37,7 +40,7 @@ public final class TransactionCalls {
         this.coordinator = Coordinator.ofTransactionalId(session, transactionalId);
     }
 
-    /** {@code present} is null for a new producer, which fences all earlier ones. */
+    /** Obtains a producer id and epoch. {@code present} is null for a new producer, which fences all earlier ones. */
     public Calls.Reply<ProducerIdentity> init(int transactionTimeoutMs, ProducerIdentity present) {
         InitTransactionsRequest.Builder request = InitTransactionsRequest.newBuilder()
                 .setTransactionalId(transactionalId)
@@ -52,7 +55,7 @@ public final class TransactionCalls {
                 InitTransactionsResponse::getHandle);
     }
 
-    /** Answers with the identity of the next transaction. */
+    /** Commits the transaction, and returns the identity for the next one. */
     public Calls.Reply<ProducerIdentity> commit(ProducerIdentity identity) {
         return end(identity, true, timeoutMs);
     }
@@ -73,7 +76,7 @@ public final class TransactionCalls {
                 EndTransactionResponse::getNext);
     }
 
-    /** Returns null once all points are pending, or else a failure. */
+    /** Adds offsets to the transaction. Returns null once all are pending, or else a failure. */
     public Failure commitOffsets(
             ProducerIdentity identity,
             String group,

@@ -11,15 +11,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The records that a queue's handler sends. Java drops the future of {@code delivery -> producer.send(...)}, so the
- * worker finds it here. Owned by: the handler's thread.
+ * Tracks the records that a queue handler produces, so that the worker can wait for them before it acknowledges the
+ * delivery. Java silently discards the future in {@code delivery -> producer.send(...)}, so the worker finds it here.
+ * Owned by: the handler's thread.
  */
 public final class HandlerSends implements AutoCloseable {
     private static final ThreadLocal<HandlerSends> CURRENT = new ThreadLocal<>();
 
     private final Deque<Noted<?>> sends = new ArrayDeque<>();
 
-    /** Knows whether the handler has asked for its outcome, and which stages depend on it. */
+    /** A future that records whether the handler has waited for it, and which stages depend on it. */
     private static final class Noted<T> extends CompletableFuture<T> {
         private final Queue<Noted<?>> dependents = new ConcurrentLinkedQueue<>();
         private volatile boolean isObserved;
@@ -49,7 +50,9 @@ public final class HandlerSends implements AutoCloseable {
             return super.get(timeout, unit);
         }
 
-        /** Waits for the outcome. False for a failure that the handler has neither asked for nor recovered from. */
+        /**
+         * Waits for completion. Returns false for a failure that the handler has neither observed nor recovered from.
+         */
         boolean endsWell() throws InterruptedException {
             Deque<Noted<?>> stages = new ArrayDeque<>();
             for (Noted<?> stage = this; stage != null; stage = stages.poll()) {
@@ -84,7 +87,7 @@ public final class HandlerSends implements AutoCloseable {
         return begun;
     }
 
-    /** Returns the future for the application, which is the given one outside a handler. */
+    /** Tracks a send, and returns the future for the application. Outside a handler, returns the given one. */
     public static <T> CompletableFuture<T> note(CompletableFuture<T> sent) {
         HandlerSends current = CURRENT.get();
         if (current == null) {

@@ -21,7 +21,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-/** A worker's sessions with its leaders. Requests are gathered, and sent at {@link #flush}. Owned by: client loop. */
+/**
+ * A queue worker's gRPC streams, one to each partition leader. Requests are batched until {@link #flush}. Owned by:
+ * client loop.
+ */
 final class LeaseStreams {
     private static final int MESSAGES_ASKED = 8;
     private static final MethodDescriptor<LeaseRecordsRequest, LeaseRecordsResponse> LEASE =
@@ -61,7 +64,7 @@ final class LeaseStreams {
         }
     }
 
-    /** The request that goes to the leader next, to be added to. Opens a session if there is none. */
+    /** Returns the builder of the leader's next request. Opens a stream if there is none. */
     LeaseRecordsRequest.Builder next(int leader) {
         return streams.computeIfAbsent(leader, ToLeader::new).next();
     }

@@ -17,7 +17,10 @@ import io.lograft.wire.WireBytes;
 import java.util.List;
 import java.util.Optional;
 
-/** Decodes the leased records of one partition in a leader's answer. Owned by: client loop. */
+/**
+ * Decodes the records that a leader has leased to a queue worker, for one partition of one response. Owned by: client
+ * loop.
+ */
 final class LeasedBatches {
     /** A batch that expands to more is measured first, and decompressed only if there is memory for it. */
     private static final int UNMEASURED_BYTES_MAX = 4 << 20;

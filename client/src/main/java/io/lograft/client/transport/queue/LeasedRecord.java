@@ -8,7 +8,7 @@ import io.lograft.record.BatchHeader;
 import io.lograft.record.DecodedRecord;
 import java.util.concurrent.CompletableFuture;
 
-/** A delivery with its content, and the futures that the application may wait for. */
+/** A record that a queue worker has leased, with its content and the futures of its settlement and renewal. */
 public final class LeasedRecord extends HeldRecord {
     final CompletableFuture<Void> ended = new CompletableFuture<>();
     final Source source;
@@ -51,7 +51,7 @@ public final class LeasedRecord extends HeldRecord {
         source.unendedCount++;
     }
 
-    /** A record that could not be read, and goes back. */
+    /** Creates the lease of an unreadable record, which will be released. */
     LeasedRecord(Source source, long offset) {
         super(source.id, offset, null, 0, source.terms);
         this.source = source;

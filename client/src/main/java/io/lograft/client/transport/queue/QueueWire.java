@@ -12,7 +12,7 @@ import io.lograft.proto.v1.WorkerCompany;
 import io.lograft.wire.WireBytes;
 import java.util.List;
 
-/** The values of a worker's core, to and from their messages. Pure. */
+/** Converts a queue worker's partitions, offset ranges and settlements to and from Protobuf messages. Pure. */
 public final class QueueWire {
     private QueueWire() {}
 

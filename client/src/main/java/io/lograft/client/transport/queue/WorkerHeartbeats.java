@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a worker on its queue's list of members. Leases do not depend on that, so a failure stops no work. For all
- * threads.
+ * Sends a queue worker's heartbeats, which keep it in the queue's member list. Leases do not depend on membership, so a
+ * failure stops no work. Thread-safe.
  */
 final class WorkerHeartbeats {
     private static final Logger LOG = LoggerFactory.getLogger(WorkerHeartbeats.class);
@@ -36,7 +36,7 @@ final class WorkerHeartbeats {
                 .build();
     }
 
-    /** Completes with the failure of the first heartbeat, or with null. Heartbeats go on until {@link #leave}. */
+    /** Starts heartbeats, which continue until {@link #leave}. Completes with the first one's failure, or with null. */
     synchronized CompletableFuture<Failure> beat(long timeoutMs) {
         if (hasLeft) {
             return CompletableFuture.completedFuture(null);
@@ -55,7 +55,10 @@ final class WorkerHeartbeats {
         return done;
     }
 
-    /** Waits for the heartbeat under way, which would otherwise join again. If this fails, the session times out. */
+    /**
+     * Leaves the queue after any heartbeat in flight, which would otherwise rejoin. If this fails, the session times
+     * out.
+     */
     synchronized CompletableFuture<?> leave() {
         hasLeft = true;
         return underWay.thenCompose(done -> coordinator.ask(

@@ -27,12 +27,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Runs a {@link WorkerCore}. The application's threads take and settle records under this object's lock. The client's
- * loop brings the leaders' news under the same lock, and carries out the effects outside it.
+ * The network shell of a queue worker, which runs its {@link WorkerCore}. The application's threads take and settle
+ * records under this object's lock. The client loop applies the leaders' responses under the same lock, and carries out
+ * the effects outside it.
  */
 public final class WorkerRuntime {
 
-    /** How long a call that is out of time still waits for leaders that were asked. */
+    /** How long a call still waits for pending leader responses after its timeout. */
     private static final long ANSWER_MS_MAX = 1_000;
 
     private static final long WARNING_CHECK_MS = 1_000;
@@ -59,7 +60,7 @@ public final class WorkerRuntime {
     private int lateTakers;
     private Failure failure;
 
-    /** {@code exceptions} makes what the application sees of a failure. */
+    /** Creates the runtime. {@code exceptions} converts failures for the application. */
     public WorkerRuntime(
             Session session,
             WorkerSettings settings,
@@ -161,7 +162,7 @@ public final class WorkerRuntime {
         notifyAll();
     }
 
-    /** False if the record was settled before, or is lost. */
+    /** Settles a record. Returns false if it was already settled, or is lost. */
     public synchronized boolean settle(LeasedRecord record, WorkerVerdict verdict) {
         long nowMs = ClientLoop.nowMs();
         boolean isTaken = core.settle(record, verdict, nowMs);
@@ -224,7 +225,10 @@ public final class WorkerRuntime {
         }
     }
 
-    /** Records that are on their way would be charged an attempt if the session ended now. */
+    /**
+     * Waits for pending settlements and requests. Records in flight would be charged an attempt if the session ended
+     * now.
+     */
     private synchronized void awaitConfirmations(long timeoutMs) {
         long startMs = ClientLoop.nowMs();
         try {
@@ -327,7 +331,7 @@ public final class WorkerRuntime {
         poll();
     }
 
-    /** A failure that may pass is reported once it has lasted. Any other stops the worker. */
+    /** Handles a failure. A retriable one causes a warning if it lasts, and any other stops the worker. */
     private void note(int leader, Failure problem) {
         if (!problem.code().isRetriable()) {
             Failure named = problem;

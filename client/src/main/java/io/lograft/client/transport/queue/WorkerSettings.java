@@ -5,10 +5,10 @@ import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 
 /**
- * What a worker is.
+ * The internal configuration of a queue worker.
  *
- * @param metadataIndex of metadata that have the queue's settings
- * @param keepsLeases its leases outlive it, and it is no member of the group
+ * @param metadataIndex a metadata index that includes the queue's settings
+ * @param keepsLeases its leases outlive it, and it does not join the group
  */
 public record WorkerSettings(
         String queue,

@@ -7,13 +7,16 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What Bitnami's image adds to the settings of a broker with SASL, beyond its {@code KAFKA_CFG_} variables. Pure. */
+/**
+ * Derives the SASL and TLS settings that Bitnami's Kafka image would apply in addition to its {@code KAFKA_CFG_}
+ * environment variables. Pure.
+ */
 record BitnamiSasl(Map<String, String> environment) {
     private static final String USERS = "KAFKA_CLIENT_USERS";
     private static final String MECHANISMS = "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512";
     private static final Pattern CLIENT_AUTH = Pattern.compile("KAFKA_TLS_(\\w+)_CLIENT_AUTH");
 
-    /** By Kafka's keys. */
+    /** Returns the settings under their Kafka keys. */
     Map<String, String> settings() {
         Map<String, String> kafka = new HashMap<>();
         environment.forEach((variable, value) -> {

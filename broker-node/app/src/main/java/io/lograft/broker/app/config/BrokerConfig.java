@@ -8,10 +8,11 @@ import io.lograft.model.BrokerId;
 import java.util.Optional;
 
 /**
- * Everything that is configured, one record for each component. Immutable; {@link ConfigLoader} makes it.
+ * A broker's complete static configuration, with one record for each component. Immutable; created by
+ * {@link ConfigLoader}.
  *
- * @param brokerId the stable number of this broker
- * @param network where it listens and how others reach it
+ * @param brokerId the stable id of this broker
+ * @param network listeners and advertised addresses
  * @param metadata the metadata quorum
  * @param topics defaults for new topics
  * @param storage the logs on disk
@@ -40,7 +41,7 @@ public record BrokerConfig(
         OperationsConfig operations,
         SecurityConfig security) {
 
-    /** True where this broker is to carry the metadata from the start. */
+    /** Returns true if the configuration lists this broker as a voter. */
     public boolean isVoter() {
         return quorum().isNamed();
     }

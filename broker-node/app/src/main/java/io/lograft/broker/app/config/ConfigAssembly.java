@@ -47,7 +47,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Builds the record of each component from the settings, and refuses values that contradict each other. */
+/** Builds a {@link BrokerConfig} from the parsed settings, and rejects values that contradict each other. */
 final class ConfigAssembly {
 
     private final ConfigValues values;

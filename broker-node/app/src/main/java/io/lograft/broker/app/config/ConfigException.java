@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * A configuration that the broker refuses to start with. The message is one line that names the key, the value and the
- * allowed values; with several faults it names all keys, and a line for each follows.
+ * Thrown when the broker's configuration is invalid. For one error, the message is a line with the key, its value and
+ * the allowed values. For several, it lists all keys, followed by a line for each.
  */
 public final class ConfigException extends Exception {
     private static final long serialVersionUID = 1L;
@@ -14,11 +14,11 @@ public final class ConfigException extends Exception {
     private static final int FAULTS_SHOWN_MAX = 40;
 
     /**
-     * One thing that is wrong.
+     * One invalid setting.
      *
-     * @param key the setting, as it is written
-     * @param text the whole of it in one line, for where it is the only one
-     * @param advice the same without the key and where it stands, for a list
+     * @param key the key as the user wrote it
+     * @param text the complete message, used if this is the only error
+     * @param advice the message without the key and its origin, used in a list
      */
     record Fault(String key, String text, String advice) {}
 
@@ -29,12 +29,12 @@ public final class ConfigException extends Exception {
         faults = List.of();
     }
 
-    /** At least one fault. */
+    /** Creates an exception for one or more invalid settings. */
     ConfigException(List<Fault> faults) {
         this(faults, "");
     }
 
-    /** The same with advice for all of them together, which stands at the end of a list. */
+    /** Creates an exception with general advice, which is appended if there are several errors. */
     ConfigException(List<Fault> faults, String advice) {
         super(faults.size() == 1 ? faults.get(0).text() : list(faults) + (advice.isEmpty() ? "" : "\n" + advice));
         this.faults = List.copyOf(faults);

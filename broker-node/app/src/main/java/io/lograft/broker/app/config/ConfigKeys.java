@@ -22,7 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Reads the settings whose types only the broker knows, such as addresses and paths. */
+/**
+ * The keys of a broker's configuration, with parsers for the value types that only the broker knows, such as addresses
+ * and paths.
+ */
 final class ConfigKeys {
     static final Setting<BrokerId> BROKER_ID = NetworkSettingTable.BROKER_ID.readAs(BrokerId::new);
     static final Setting<Listeners> LISTENERS =
@@ -88,7 +91,10 @@ final class ConfigKeys {
         return addresses;
     }
 
-    /** {@code converted}: they replace their rows, so that a bad value is reported together with all others. */
+    /**
+     * Indexes all file settings by key. The {@code converted} ones replace their untyped definitions, so that all bad
+     * values are reported together.
+     */
     private static Map<String, Setting<?>> all(Setting<?>... converted) {
         Map<String, Setting<?>> all = new LinkedHashMap<>();
         Stream.of(SettingTable.all(), TopicPolicy.SETTINGS, List.of(converted))

@@ -75,7 +75,7 @@ public final class ConfigLoader {
         this.environment = environment;
     }
 
-    /** The configuration alone; see {@link #read}. */
+    /** Returns only the configuration from {@link #read}. */
     public static BrokerConfig load(Optional<Path> file, Map<String, String> environment, List<String> sets)
             throws ConfigException {
         return read(file, environment, sets).config();
@@ -101,7 +101,7 @@ public final class ConfigLoader {
         return loader.finish();
     }
 
-    /** The same for a file of Kafka's. */
+    /** Reads and checks the configuration from a Kafka {@code server.properties} and the environment. */
     public static ConfigReading read(KafkaServerFile file, Map<String, String> environment) throws ConfigException {
         ConfigLoader loader = new ConfigLoader(environment);
         file.settings().forEach((name, text) -> loader.put(name, name, text, file.origin()));
@@ -136,7 +136,7 @@ public final class ConfigLoader {
 
     private void readEnvironment() {
         new TreeMap<>(environment).forEach((name, text) -> {
-            // A variable that is empty is one that was not set: compose files pass on ${NAME:-} so.
+            // An empty variable counts as unset, because compose files pass ${NAME:-} that way.
             if (name.startsWith(ENVIRONMENT_PREFIX) && !text.isBlank() && !OTHER_VARIABLES.contains(name)) {
                 String key = name.substring(ENVIRONMENT_PREFIX.length())
                         .toLowerCase(Locale.ROOT)
@@ -158,7 +158,10 @@ public final class ConfigLoader {
         refuseUnlessWaived(variables.unkept(), KafkaVariables.ORIGIN);
     }
 
-    /** To be called when all sources are read. */
+    /**
+     * Records an error for each unsupported Kafka setting that no Lograft setting waives. Call it after all sources are
+     * read.
+     */
     private void refuseUnlessWaived(List<UnkeptLine> lines, String origin) {
         lines.stream()
                 .filter(line -> line.waivedBy().filter(settings::containsKey).isEmpty())
@@ -216,7 +219,10 @@ public final class ConfigLoader {
         }
     }
 
-    /** Says where one time of a group overrules another. A group with a longer session gets the configured heartbeat. */
+    /**
+     * Adds notes if a group's session timeout was clamped, or if it limits the heartbeat interval. A group with a
+     * longer session still gets the configured interval.
+     */
     private void keepGroupTimes(int consumerSessionMs, Map<String, String> changes) throws ConfigException {
         ConfigValues values = new ConfigValues(settings);
         String key = GroupSettingTable.CONSUMER_SESSION.key();
@@ -293,7 +299,10 @@ public final class ConfigLoader {
         return new ConfigReading(config, changes, notes, all);
     }
 
-    /** The text of a setting as it was meant; adds a note if that differs from the written text. */
+    /**
+     * Returns a setting's text as the user presumably meant it, such as without quotes, and adds a note if that
+     * differs.
+     */
     private String meantText(Setting<?> key, SettingValue setting) throws ConfigException {
         String written = setting.text().strip();
         boolean isPath = PATHS.contains(key);

@@ -8,11 +8,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A configuration, with notes for the operator.
+ * The result of loading a broker's configuration: the typed config, the raw settings, and notes for the operator.
  *
- * @param changes settings that differ from their defaults, by key; none of them is a secret
- * @param notes a line for each setting that was taken in another way than it is written, or passed over
- * @param settings all that there are, by key
+ * @param changes the settings that differ from their defaults, by key; none of them is a secret
+ * @param notes one line for each setting that was adjusted or ignored
+ * @param settings all settings, by key
  */
 public record ConfigReading(
         BrokerConfig config,

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The settings of all sources as typed values, with defaults for those that are not set. */
+/** Gives typed access to a broker's merged settings, with defaults for those that are not set. */
 final class ConfigValues {
 
     private final Map<String, SettingValue> settings;

@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Reads back the values of the settings whose defaults follow from other settings or from the machine. Pure. */
+/**
+ * Reports the effective values of the broker settings whose defaults depend on other settings or on the machine. Pure.
+ */
 final class DerivedDefaults {
     private DerivedDefaults() {}
 
-    /** By key. */
+    /** Returns the values by key. */
     static Map<String, String> of(BrokerConfig config) {
         List<String> advertised = config.network().kafka().listeners().stream()
                 .map(listener -> "kafka://" + listener.advertised())

@@ -4,12 +4,12 @@ import io.lograft.broker.budget.GroupBudget;
 import io.lograft.broker.group.GroupSettings;
 
 /**
- * Consumer groups.
+ * The broker's configuration of the group coordinator and of {@code __consumer_offsets}.
  *
- * @param settings limits and times
- * @param partitionCount of the internal topic {@code __consumer_offsets} when it is made
- * @param replicationFactor of that topic; lowered to the number of brokers that the cluster has
- * @param segmentBytes size of its segments; they are small, as a coordinator reads all of them when it takes over
+ * @param settings limits and timeouts
+ * @param partitionCount the partition count with which that topic is created
+ * @param replicationFactor its replication factor, capped at the number of brokers
+ * @param segmentBytes its segment size, which is small because a coordinator reads all segments when it takes over
  */
 public record GroupConfig(
         GroupSettings settings, int partitionCount, int replicationFactor, int segmentBytes, GroupBudget budget) {}

@@ -3,10 +3,10 @@ package io.lograft.broker.app.config;
 import io.lograft.model.AddressText;
 
 /**
- * A place to listen at or to connect to.
+ * A host and port to listen on or connect to.
  *
- * @param host name or address; empty only in a listener, where it means all interfaces
- * @param port TCP port; 0 only in a listener, where it means any free one
+ * @param host a name or an IP address; empty only for a listener, where it means all interfaces
+ * @param port a TCP port; 0 only for a listener, where it means any free port
  */
 public record HostPort(String host, int port) {
     public HostPort {

@@ -18,17 +18,17 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Where a broker listens and with whom it is one cluster, by the settings of a Kafka broker.
+ * Translates a Kafka broker's listener and quorum settings into Lograft's listeners, advertised addresses and voters.
  *
- * <p>Listeners for clients stay where they are, and a controller's becomes {@code raft://}, as both carry the metadata.
- * Kafka has no port for gRPC: the voters on one host take 7400, 7410 and so on in the order of their ids, so that each
- * finds the others; any other broker takes the first of these that is free. HTTP is two above it.
+ * <p>Client listeners keep their addresses, and the controller listener becomes {@code raft://}. Kafka has no gRPC
+ * port, so the voters on a host take 7400, 7410 and so on in id order, which lets them find each other. Any other
+ * broker takes the next free one. The HTTP port is the gRPC port plus two.
  *
- * <p>{@code controller.quorum.voters} says which brokers are one cluster. Where there are only addresses without ids
- * ({@code controller.quorum.bootstrap.servers}, {@code zookeeper.connect}), the broker at the first of them begins the
- * cluster, and the others join it. It first asks the other addresses, as it may have lost its disk.
+ * <p>{@code controller.quorum.voters} defines the cluster. If there are only addresses without ids
+ * ({@code controller.quorum.bootstrap.servers}, {@code zookeeper.connect}), the broker at the first address creates the
+ * cluster, and the others join it. It first queries the other addresses, because it may have lost its disk.
  *
- * <p>Pure but for the calls of {@link OwnMachine}.
+ * <p>Pure, except for calls to {@link OwnMachine}.
  */
 final class KafkaAddresses {
     /** Kafka's settings that only this class reads. */
@@ -58,7 +58,7 @@ final class KafkaAddresses {
     private static final int GRPC_PORT = 7400;
     private static final int NEXT_BROKER = 10;
     private static final int BROKERS_MAX = 100;
-    /** So many brokers with the same ZooKeeper are looked for on its host. */
+    /** How many brokers are searched for on the ZooKeeper host. */
     private static final int BROKERS_AT_ZOOKEEPER = 5;
 
     static final Set<String> OWN_SCHEMES = Set.of("grpc", "raft", "http", "registry", "rest");
@@ -79,10 +79,10 @@ final class KafkaAddresses {
     }
 
     /**
-     * The settings {@code listeners}, {@code advertised.*} and {@code metadata.voters}; throws
-     * IllegalArgumentException, with one line for a person, for an unsupported setup.
+     * Returns the settings {@code listeners}, {@code advertised.*} and {@code metadata.voters}. Throws
+     * IllegalArgumentException with a one-line message for an unsupported setup.
      *
-     * @param kafka settings by their names there
+     * @param kafka the settings under their Kafka keys
      */
     static SortedMap<String, String> of(Map<String, String> kafka, BrokerId self, Past past, OwnMachine machine) {
         return new KafkaAddresses(kafka, self, past, machine).settings();
@@ -212,7 +212,10 @@ final class KafkaAddresses {
         }
     }
 
-    /** Otherwise the port that was meant for the quorum would serve clients. */
+    /**
+     * Requires a controller to have its controller listener. Otherwise the port meant for the quorum would serve
+     * clients.
+     */
     private void checkControllerListener(boolean isVoter) {
         boolean isController = (isVoter && kafka.containsKey("controller.quorum.voters"))
                 || split(capitals(kafka.getOrDefault("process.roles", ""))).contains("CONTROLLER")
@@ -231,7 +234,7 @@ final class KafkaAddresses {
         return text.toUpperCase(Locale.ROOT);
     }
 
-    /** {@link KafkaSecurity} judges the listeners with SASL. */
+    /** Rejects unsupported security protocols. {@link KafkaSecurity} checks the SASL listeners. */
     private void checkProtocol(String name) {
         String protocol = new ListenerProtocols(kafka).of(name);
         if (!protocol.equals(ListenerProtocols.PLAINTEXT) && !ListenerProtocols.isSasl(protocol)) {
@@ -242,7 +245,7 @@ final class KafkaAddresses {
         }
     }
 
-    // ---- one cluster
+    // ---- voters and bootstrap addresses
 
     private Optional<List<VoterAddress>> voters() {
         if (kafka.containsKey("metadata.voters")) {
@@ -288,7 +291,10 @@ final class KafkaAddresses {
                 .toList();
     }
 
-    /** The places for {@code HOST:RAFT_PORT[/GRPC_PORT]}. Without a gRPC port, each one that the rule may have given. */
+    /**
+     * Expands {@code HOST:RAFT_PORT[/GRPC_PORT]} entries into addresses. Without a gRPC port, each conventional one is
+     * a candidate.
+     */
     static List<VoterAddress> places(List<String> entries) {
         List<VoterAddress> places = new ArrayList<>();
         for (String entry : entries) {
@@ -308,7 +314,7 @@ final class KafkaAddresses {
         return IntStream.range(0, count).map(index -> GRPC_PORT + NEXT_BROKER * index);
     }
 
-    /** Each with its gRPC port, unless that is written, too. */
+    /** Parses the voters, and assigns the conventional gRPC port to those without one. */
     private static List<VoterAddress> named(List<String> entries) {
         Map<String, Integer> onHost = new HashMap<>();
         List<VoterAddress> voters = new ArrayList<>(VoterAddress.parseList(String.join(",", entries)));
@@ -350,7 +356,7 @@ final class KafkaAddresses {
                 .orElseThrow();
     }
 
-    /** The first one behind those of the voters, with the two that follow it. */
+    /** Returns the first conventional gRPC port after the voters' that is free, together with the next two ports. */
     private int freePort(List<VoterAddress> voters) {
         int first = GRPC_PORT + NEXT_BROKER * voters.size();
         for (int port = first; port < GRPC_PORT + NEXT_BROKER * BROKERS_MAX; port += NEXT_BROKER) {
@@ -386,7 +392,7 @@ final class KafkaAddresses {
         return advertised;
     }
 
-    /** The host that brokers are told, where no list of voters says it. */
+    /** Returns the host to advertise to other brokers, if the voter list does not give it. */
     private Optional<String> advertisedToBrokers(Map<String, HostPort> advertised) {
         return Optional.ofNullable(advertised.get(capitals(kafka.getOrDefault("inter.broker.listener.name", ""))))
                 .or(() -> advertised.values().stream().findFirst())

@@ -3,16 +3,15 @@ package io.lograft.broker.app.config;
 import java.util.List;
 
 /**
- * Kafka's protocol.
+ * The broker's configuration of its Kafka protocol listeners.
  *
- * @param listeners in their order
- * @param names of the listeners, in capitals; empty if they have none, and then all brokers need the same order
- * @param isAsked false where no listener is configured: then a port that is taken does not keep the broker from
- *     starting
- * @param createsTopics a topic is made when a client wants to use it
+ * @param listeners in their configured order
+ * @param names the listeners' names in upper case; if empty, all brokers must use the same order
+ * @param isAsked false if the default listeners apply; a port that is in use then does not fail the start
+ * @param createsTopics true if a topic is created automatically when a client uses it
  */
 public record KafkaConfig(List<Listener> listeners, List<String> names, boolean isAsked, boolean createsTopics) {
-    /** A broker that speaks no such protocol. */
+    /** The configuration without Kafka listeners. */
     public static final KafkaConfig NONE = new KafkaConfig(List.of(), List.of(), true, false);
 
     public KafkaConfig {

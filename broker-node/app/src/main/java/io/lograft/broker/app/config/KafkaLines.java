@@ -11,15 +11,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The lines of a Kafka broker's settings while they are translated. It finds the line that counts for a listener, and
- * records which lines were read and which cannot be kept. Pure.
+ * Holds a Kafka broker's settings while they are translated into Lograft's. It resolves per-listener overrides, and
+ * tracks which settings were read and which are unsupported. Pure.
  */
 final class KafkaLines {
     private final Map<String, String> kafka;
     private final Set<String> read = new HashSet<>();
     private final List<UnkeptLine> unkept = new ArrayList<>();
 
-    /** The settings are by Kafka's names. */
+    /** Takes the settings under their Kafka keys. */
     KafkaLines(Map<String, String> kafka) {
         this.kafka = kafka;
     }
@@ -32,12 +32,15 @@ final class KafkaLines {
         return unkept;
     }
 
-    /** The listener's own setting, or else the broker's. */
+    /** Returns the key of the listener's override, or else the broker-wide key, if either is set. */
     Optional<String> nameFor(String listener, String setting) {
         return nameAt(listener, setting).or(() -> Optional.of(setting).filter(kafka::containsKey));
     }
 
-    /** A variable's name does not keep the underscore in a listener's name apart from a dot. */
+    /**
+     * Returns the key of the listener's override. Separators are treated alike, because environment variables cannot
+     * distinguish an underscore from a dot.
+     */
     Optional<String> nameAt(String listener, String setting) {
         String wanted = dotted("listener.name." + listener + "." + setting);
         return kafka.keySet().stream()
@@ -72,7 +75,10 @@ final class KafkaLines {
         return name + "=" + kafka.get(name);
     }
 
-    /** Refuses a line unless Lograft's setting is given too. The cure has {@code %s} for that setting. */
+    /**
+     * Refuses a line unless this Lograft setting is also given. In the suggested fix, {@code %s} stands for that
+     * setting.
+     */
     void need(Setting<?> setting, String line, String cure) {
         String named = cure.replace("%s", setting.key() + " (" + ConfigLoader.variableOf(setting.key()) + ")");
         report(new UnkeptLine(line, named, Optional.of(setting.key())));

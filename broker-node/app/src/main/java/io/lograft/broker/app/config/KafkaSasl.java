@@ -23,7 +23,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Translates the SASL mechanisms of a Kafka broker's listeners, with their settings. Pure, and used once. */
+/**
+ * Translates the SASL settings of a Kafka broker's listeners (mechanisms, Kerberos and OAuth) into Lograft's settings.
+ * Pure, and used once.
+ */
 final class KafkaSasl {
     static final String ENABLED = "sasl.enabled.mechanisms";
 
@@ -36,7 +39,7 @@ final class KafkaSasl {
         this.lines = lines;
     }
 
-    /** Returns the settings by the keys here, and reports to the lines what cannot be kept. */
+    /** Returns the settings under Lograft's keys, and records unsupported ones in {@code lines}. */
     static Map<String, String> translate(ListenerProtocols protocols, KafkaLines lines) {
         KafkaSasl sasl = new KafkaSasl(lines);
         sasl.mechanisms(
@@ -154,7 +157,7 @@ final class KafkaSasl {
                 .map(name -> name.replaceFirst("[/@].*", ""));
     }
 
-    /** By this limit, Kafka ends the connections of a principal that the KDC has disabled. */
+    /** Refuses a session limit, which Kafka uses to disconnect a principal that the KDC has disabled. */
     private void checkSessionLimit(String listener) {
         lines.nameAt(listener, "gssapi." + SESSION_MAX)
                 .or(() -> lines.nameFor(listener, SESSION_MAX))
@@ -165,7 +168,7 @@ final class KafkaSasl {
                                 + " \"lograft security block USER\""));
     }
 
-    /** Kafka has these for each listener, and Lograft for the broker. */
+    /** Uses the value on which all listeners agree. Kafka has these settings per listener, but Lograft per broker. */
     private void agree(Setting<?> setting, List<String> listeners, Function<String, Optional<String>> valueAt) {
         List<Optional<String>> values =
                 listeners.stream().map(valueAt).distinct().toList();

@@ -20,9 +20,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Judges the security settings of a Kafka broker whose listeners use SASL. The same clients must get in, under the same
- * names and with the same rights. Each line for which that would not hold is reported with its cure. {@link KafkaSasl}
- * translates the mechanisms. Pure, and used once.
+ * Checks and translates the security settings of a Kafka broker with SASL listeners. Lograft must authenticate the same
+ * clients, with the same principals and permissions. Each setting for which that would not hold is reported with a fix.
+ * {@link KafkaSasl} translates the mechanisms. Pure, and used once.
  */
 final class KafkaSecurity {
     /** The security settings that have the same name in Kafka. */
@@ -50,17 +50,17 @@ final class KafkaSecurity {
     /** Kafka's own classes, which do what Lograft does. */
     private static final String KAFKAS_CLASS = "(org\\.apache\\.)?kafka\\.[\\w.]+";
 
-    /** These classes decide who gets in, or under which name. */
+    /** Matches the plug-in settings that decide who is authenticated, or as which principal. */
     private static final String USER_PLUG_IN =
             "(.*\\.)?(sasl\\.server\\.callback\\.handler|principal\\.builder|jwt\\.validator)\\.class";
 
     private static final String TLS_PLUG_IN = "(.*\\.)?(ssl\\.engine\\.factory\\.class|security\\.providers)";
 
     /**
-     * What follows from the settings.
+     * The result of the translation.
      *
-     * @param settings by the keys here
-     * @param read Kafka's settings that need no further translation
+     * @param settings the settings under Lograft's keys
+     * @param read the Kafka settings that need no further translation
      */
     record Outcome(Map<String, String> settings, Set<String> read, List<UnkeptLine> unkept, List<String> notes) {}
 
@@ -182,7 +182,7 @@ final class KafkaSecurity {
         }
     }
 
-    /** For a setting or a variable that lists users. */
+    /** Returns the note on how to import the users that a setting or variable lists. */
     static String importNote(String name) {
         return "the users in " + name + " can sign in once you have run \"lograft security user import FILE\"";
     }

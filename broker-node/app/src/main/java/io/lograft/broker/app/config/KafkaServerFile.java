@@ -26,18 +26,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The {@code server.properties} of a Kafka broker as the configuration of one here. Settings with an equivalent are
- * used; the others are named once and ignored. A value that is wrong, or on which the safety of the data depends, stops
- * the start.
+ * A Kafka broker's {@code server.properties}, translated into Lograft's settings. Settings with an equivalent are used,
+ * and the others are reported once and ignored. The start fails for an invalid value, or for an unsupported setting
+ * that the safety of the data depends on.
  *
- * <p>Only {@code kafka-server-start.sh} reads such a file so. In a file written for Lograft a setting without effect is
- * a mistake, and each is reported.
+ * <p>Only {@code kafka-server-start.sh} reads a file this leniently. In a file written for Lograft, a setting without
+ * effect is a mistake, and each is reported.
  *
- * @param settings by the names here
- * @param notes a line each
- * @param unkept lines that stop the start, unless another source has the setting that waives them
+ * @param settings the settings under Lograft's keys
+ * @param notes one-line notes for the operator
+ * @param unkept the settings that fail the start, unless another source has the setting that waives them
  * @param origin the file, for messages about its values
- * @param overridden settings that the command line gives, over which the environment does not win
+ * @param overridden the keys set on the command line, which take precedence over the environment
  */
 public record KafkaServerFile(
         SortedMap<String, String> settings,
@@ -45,7 +45,10 @@ public record KafkaServerFile(
         List<UnkeptLine> unkept,
         String origin,
         Set<String> overridden) {
-    /** Settings whose guarantee Lograft would not keep; for any other a note is enough. */
+    /**
+     * The only accepted values of settings whose guarantee Lograft could not keep. Other unsupported settings just get
+     * a note.
+     */
     private static final Map<String, String> PROMISES = Map.of(
             "alter.config.policy.class.name", "",
             "authorizer.class.name", "",
@@ -90,7 +93,7 @@ public record KafkaServerFile(
                 translated.settings, translated.notes, translated.unkept, translated.origin, keys(overridden));
     }
 
-    /** Which settings here follow from these of Kafka. */
+    /** Returns the Lograft keys that are derived from these Kafka keys. */
     private static Set<String> keys(Set<String> kafka) {
         Set<String> keys = new TreeSet<>();
         for (String name : kafka) {
@@ -149,7 +152,9 @@ public record KafkaServerFile(
         return new KafkaServerFile(settings, notes, security.unkept(), origin, Set.of());
     }
 
-    /** Without quotes and comments. Paths keep them, as the loader decides by the disk what they mean. */
+    /**
+     * Strips quotes and comments from values. Paths keep them, because the loader checks the disk to interpret them.
+     */
     private static Map<String, String> asMeant(Map<String, String> written, String origin, List<String> notes) {
         Map<String, String> meant = new TreeMap<>();
         written.forEach((name, text) -> {
@@ -200,7 +205,7 @@ public record KafkaServerFile(
                 machine.exists(logs + "/meta.properties"), machine.exists(voters + "/meta.properties"));
     }
 
-    /** The settings that are about neither places nor the cluster, each by itself. */
+    /** Translates, one by one, the settings that are not about addresses or the quorum. */
     private static final class Rest {
         private final NavigableMap<String, String> settings = new TreeMap<>();
         private final SortedMap<String, String> topicKeys = new TreeMap<>();

@@ -14,12 +14,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Says how each setting of a Kafka broker is treated. In a file for Lograft a setting that has another name here is
- * refused with that name, and one on which an operator would rely in vain with the reason; one that only tunes what a
- * Lograft broker does by itself is passed over. {@link KafkaServerFile} translates by the same table. Settings that are
- * called the same here are not in it.
+ * Maps each Kafka broker setting to its treatment in Lograft: renamed, unsupported or ignored. Settings with the same
+ * name in both are not listed.
  *
- * <p>Pure. A test holds the table to the settings that Kafka knows.
+ * <p>In a Lograft file, a renamed setting is rejected with its new name, and an unsupported one with the reason. A
+ * tuning setting that Lograft does not need is ignored. {@link KafkaServerFile} uses the same table to translate.
+ *
+ * <p>Pure. A test checks the table against Kafka's list of settings.
  */
 final class KafkaSettings {
     private static final String VOTERS = "metadata.voters=1@HOST1:7401,2@HOST2:7401,3@HOST3:7401, the same line in each"
@@ -38,23 +39,23 @@ final class KafkaSettings {
     private static final String SELECTOR_CLASS = "replica.selector.class";
     private static final String RACK_SELECTOR = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
 
-    /** Stands in an advice for the number that the setting has. */
+    /** The placeholder in an advice for the setting's numeric value. */
     private static final String NUMBER = "<N>";
 
     /**
-     * Settings with the same fate.
+     * A group of Kafka settings that are treated alike.
      *
-     * @param names names, or beginnings of names that end with {@code .*}
+     * @param names exact names, or prefixes that end with {@code .*}
      * @param key the setting that replaces them; empty for none
-     * @param advice what to write instead, or why there is nothing; empty where they are passed over
-     * @param held values, in lower case, that match Lograft's behaviour anyway; with them the setting is passed over
+     * @param advice what to write instead, or why there is no equivalent; empty if they are ignored
+     * @param held lower-case values that match Lograft's behaviour anyway, with which the setting is ignored
      */
     record Row(List<String> names, String key, String advice, Set<String> held) {
         boolean isPassedOver() {
             return advice.isEmpty();
         }
 
-        /** The advice for a person, about one value where it is a number; others are never repeated. */
+        /** Returns the advice for the operator. It quotes the value only if that is a number. */
         String advice(String value) {
             String number = value.strip().matches("[0-9]{1,18}") ? value.strip() : "N";
             return (key.isEmpty() ? "leave it out: " : "write ") + advice.replace(NUMBER, number);

@@ -21,16 +21,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The settings in the variables of Kafka's images, {@code KAFKA_NUM_PARTITIONS} or {@code KAFKA_CFG_NUM_PARTITIONS}.
- * They mean what they mean in a {@link KafkaServerFile}, and fill in what Lograft's own sources leave open. A variable
- * that names no setting of a Kafka broker belongs to a tool or a client, and is only named in a note.
+ * The broker settings read from the environment variables of Kafka's container images, such as
+ * {@code KAFKA_NUM_PARTITIONS} or {@code KAFKA_CFG_NUM_PARTITIONS}. They are translated like a {@link KafkaServerFile},
+ * and Lograft's own sources take precedence. A variable that is not a broker setting belongs to a tool or client, and
+ * is only listed in a note.
  *
- * <p>Versions up to 0.2.0 ignored them. So that an upgrade changes neither addresses nor retention, a broker with the
- * data of such a version, or with a properties file, reads them only if it is told to. {@code docker/lograft} follows
- * the same rules when it withdraws the image's defaults.
+ * <p>Versions up to 0.2.0 ignored these variables. An upgrade must not change addresses or retention, so a broker with
+ * data from such a version, or with a properties file, reads them only if configured to. {@code docker/lograft} follows
+ * the same rules when it drops the image's defaults.
  *
- * @param settings by the keys here
- * @param namesListeners the variables say where to listen, and so may open listeners without security
+ * @param settings the settings under Lograft's keys
+ * @param namesListeners true if the variables define the listeners, which may then run without security
  */
 record KafkaVariables(
         SortedMap<String, String> settings, List<String> notes, List<UnkeptLine> unkept, boolean namesListeners) {
@@ -169,7 +170,10 @@ record KafkaVariables(
         return new KafkaVariables(settings, notes, translated.unkept(), namesListeners);
     }
 
-    /** By Kafka's keys. Of two variables for one key, Bitnami's with {@code CFG_} counts. */
+    /**
+     * Returns the broker settings under their Kafka keys. If two variables map to one key, Bitnami's {@code CFG_} form
+     * wins.
+     */
     private static Map<String, String> brokerSettings(Map<String, String> environment) {
         Map<String, String> kafka = new TreeMap<>();
         environment.forEach((variable, value) -> {

@@ -7,13 +7,13 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Which key was meant by a name that no key has. Only a slip of the hand counts: a suggestion with another unit or
- * another meaning (minutes for bytes, min for max) does more harm than none. Pure.
+ * Suggests the intended key for a misspelled configuration key ("did you mean …?"). It corrects only typos, because a
+ * suggestion with another unit or meaning (minutes for bytes, min for max) is worse than none. Pure.
  */
 final class KeyNames {
     private KeyNames() {}
 
-    /** The key that differs by one slip, or only in letter case or in the characters between its words. */
+    /** Returns the key that differs only by a small typo, letter case or separators. */
     static Optional<String> nearest(String name, Collection<String> keys) {
         String plain = name.replaceAll("([a-z0-9])([A-Z])", "$1.$2")
                 .replaceAll("[^A-Za-z0-9]+", ".")

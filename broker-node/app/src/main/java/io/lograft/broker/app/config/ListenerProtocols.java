@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The security protocol of each listener of a Kafka broker. Names and protocols are in capitals. Pure. */
+/**
+ * Resolves the security protocol of each listener in a Kafka broker's configuration. Names and protocols are in upper
+ * case. Pure.
+ */
 final class ListenerProtocols {
     static final String PLAINTEXT = "PLAINTEXT";
     static final String SASL_PLAINTEXT = "SASL_PLAINTEXT";
@@ -18,7 +21,7 @@ final class ListenerProtocols {
 
     private final Map<String, String> kafka;
 
-    /** The settings are by Kafka's names. */
+    /** Takes the settings under their Kafka keys. */
     ListenerProtocols(Map<String, String> kafka) {
         this.kafka = kafka;
     }
@@ -55,8 +58,8 @@ final class ListenerProtocols {
     }
 
     /**
-     * By listener, in their order. An image of Kafka takes its listeners from the advertised ones if it has no others.
-     * Without either, a broker has one listener that is named PLAINTEXT.
+     * Returns each listener's protocol, in order. Like Kafka's container images, it falls back to the advertised
+     * listeners. Without either, there is one listener named PLAINTEXT.
      */
     Map<String, String> all() {
         Map<String, String> all = new LinkedHashMap<>();

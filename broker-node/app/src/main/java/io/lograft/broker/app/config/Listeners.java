@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The ports of a broker.
+ * The parsed {@code listeners} setting: the address on which a broker listens for each protocol.
  *
  * @param registry for the REST API of the schema registry
  * @param rest for records and queues over plain HTTP
- * @param kafka for Kafka's protocol, any number
+ * @param kafka any number of listeners for Kafka's protocol
  */
 record Listeners(
         HostPort grpc,

@@ -9,14 +9,14 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The metadata quorum.
+ * The broker's configuration of the metadata quorum and the controller.
  *
  * @param directory where a voter keeps the Raft log and the metadata store
- * @param voters Raft addresses of all voters, by broker id
- * @param bootstrap further places at which the cluster may be found, each with {@link #UNKNOWN_VOTER} as its id
- * @param foundsAlone whether a cluster may be founded while no broker answers at those places
- * @param timings its timeouts
- * @param leaderReturn when its controller returns leaderships to their preferred replicas
+ * @param voters the Raft addresses of all voters, ordered by broker id
+ * @param bootstrap further addresses at which to look for the cluster, each with {@link #UNKNOWN_VOTER} as its id
+ * @param foundsAlone whether a cluster may be created while no broker responds at those addresses
+ * @param timings the quorum's timeouts
+ * @param leaderReturn when the controller returns leaderships to their preferred replicas
  */
 public record MetadataConfig(
         Path directory,
@@ -29,8 +29,8 @@ public record MetadataConfig(
     public static final String DIRECTORY_KEY = QuorumSettingTable.METADATA_DIR.key();
 
     /**
-     * Stands among the voters for a broker of which only the address is known: a joining broker learns the real voters
-     * from it.
+     * The placeholder id of a voter of which only the address is known. A joining broker learns the real voters from
+     * it.
      */
     public static final BrokerId UNKNOWN_VOTER = new BrokerId(999_999_999);
 

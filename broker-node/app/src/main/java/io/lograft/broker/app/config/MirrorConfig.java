@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The settings of mirrors.
+ * The broker's configuration for mirrors, which copy topics from other clusters.
  *
- * @param directory holds the files with the sources' credentials; empty for none
+ * @param directory holds the files with the source clusters' credentials; empty for none
  */
 public record MirrorConfig(Optional<String> directory, Duration offsetsInterval, Duration topicsInterval) {
 

@@ -6,16 +6,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Where the broker listens.
+ * The broker's network configuration: listeners, advertised addresses, connection limits and thread counts.
  *
  * @param grpc for clients, other brokers and administration
  * @param raft for the other voters of the metadata quorum
  * @param http for {@code /metrics}, {@code /healthz} and {@code /readyz}
- * @param advertised where others reach the gRPC listener; its port is 0 while the listener's is
+ * @param advertised where others reach the gRPC listener; its port is 0 if the listener's is
  * @param external where clients outside the brokers' network reach the gRPC listener of each broker
- * @param kafka for clients that speak Kafka's protocol
- * @param connections the limits at these listeners
- * @param threadsPerPool empty if the cores and the heap decide
+ * @param kafka for Kafka clients
+ * @param connections the connection limits of these listeners
+ * @param threadsPerPool empty to derive it from the cores and the heap
  */
 public record NetworkConfig(
         HostPort grpc,
@@ -33,7 +33,7 @@ public record NetworkConfig(
         }
     }
 
-    /** Without Kafka's protocol. */
+    /** Creates a configuration without Kafka listeners. */
     public NetworkConfig(HostPort grpc, HostPort raft, HostPort http, HostPort advertised) {
         this(grpc, raft, http, advertised, Map.of(), KafkaConfig.NONE, ConnectionConfig.DEFAULT, Optional.empty());
     }

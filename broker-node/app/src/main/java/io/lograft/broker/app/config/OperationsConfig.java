@@ -8,13 +8,13 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The settings of this broker's place and role, and those that concern only operators.
+ * The broker's operational configuration: its rack, role, logging, web console and external schema registry.
  *
  * @param rack empty for none
- * @param readsFromFollowers consumers may read from a follower in their rack
- * @param consoleHosts further names under which the console answers without TLS
- * @param takesRemoteChanges the console takes changes from other machines without a sign-in
- * @param isControllerOnly this node gets no replicas
+ * @param readsFromFollowers true if consumers may read from a follower in their rack
+ * @param consoleHosts further host names under which the console is served without TLS
+ * @param takesRemoteChanges true if the console accepts changes from other machines without authentication
+ * @param isControllerOnly true if this node gets no replicas
  * @param deletesTopics false if no topic may be deleted
  */
 public record OperationsConfig(
@@ -32,8 +32,8 @@ public record OperationsConfig(
     private static final int DECODED_BYTES_MAX = 1 << 20;
 
     /**
-     * Gives the console a decoder for a user's client. Another registry has one cache for all users. The built-in one
-     * checks each user's rights, so they share nothing.
+     * Returns the factory of the console's record decoders. With an external registry, all users share one cache. The
+     * built-in registry authorizes each user, so nothing is shared.
      */
     public Function<Lograft, RecordDecoder> decoders() {
         Optional<RecordDecoder> shared = schemaRegistry.map(registry -> registry.decoder(DECODED_BYTES_MAX));

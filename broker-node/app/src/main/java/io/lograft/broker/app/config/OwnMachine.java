@@ -9,7 +9,7 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Facts about this machine that are needed to interpret a Kafka broker's settings. */
+/** Queries the local machine's addresses, ports and files, as needed to translate a Kafka broker's settings. */
 public interface OwnMachine {
     /** True for a name or an address of this machine. */
     boolean isHere(String host);

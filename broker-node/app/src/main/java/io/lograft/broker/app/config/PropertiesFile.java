@@ -14,14 +14,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The settings in a Java properties file, however an editor has saved it.
+ * The settings read from a Java properties file, in whichever text encoding an editor has saved it.
  *
- * @param settings values by key; of a key that stands there twice the last one
- * @param repeated keys that stand there twice with different values
- * @param isEmpty whether there is not even a comment, as a failed copy leaves it
+ * @param settings values by key; the last one wins if a key is repeated
+ * @param repeated the keys that appear more than once with different values
+ * @param isEmpty true if the file is blank, as after a failed copy
  */
 record PropertiesFile(Map<String, String> settings, Set<String> repeated, boolean isEmpty) {
-    /** Where a file that is none of ours would take long to read. */
+    /** The size limit, which avoids reading a large file that was named by mistake. */
     private static final long BYTES_MAX = 1 << 20;
 
     /** Reads a file; the exception says in one line why it cannot be read. */

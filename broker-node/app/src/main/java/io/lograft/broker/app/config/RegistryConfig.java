@@ -4,12 +4,12 @@ import io.lograft.metadata.setting.OperationsSettingTable;
 import java.util.Optional;
 
 /**
- * The built-in schema registry.
+ * The broker's configuration of the built-in schema registry.
  *
- * @param listener of its REST API
- * @param isRequired false for the usual port, which is given up if it is taken. The image lists that port, and may share
- *     its network with another registry
- * @param replicationFactor of {@code __schemas}
+ * @param listener the address of its REST API
+ * @param isRequired false for the default port, which is skipped if it is in use. The container image lists that port,
+ *     and may share its network with another registry
+ * @param replicationFactor the replication factor of {@code __schemas}
  */
 public record RegistryConfig(Optional<HostPort> listener, boolean isRequired, int replicationFactor) {
     private static final int USUAL_PORT = 8081;

@@ -8,14 +8,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Remote storage.
+ * The broker's configuration of remote (tiered) storage and backups.
  *
- * @param url empty if this broker has none
+ * @param url empty if this broker has no remote storage
  * @param cacheBytes empty to derive it from the heap
  * @param deleteDelay how long the objects of a deleted topic are kept
  * @param backupInterval how often changed offsets are backed up
- * @param tier the local retention of topics that have none of their own
- * @param newTopicSettings what a new topic gets unless its creator sets the same key
+ * @param tier the default local retention of topics
+ * @param newTopicSettings the settings that a new topic gets unless its creator sets the same key
  */
 public record RemoteConfig(
         Optional<String> url,

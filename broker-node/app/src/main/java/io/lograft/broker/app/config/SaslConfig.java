@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The ways to sign in that only Kafka's protocol has.
+ * The SASL configuration of the broker's Kafka listeners: the allowed mechanisms, and Kerberos.
  *
  * @param overTls the mechanisms that may be used over TLS
  * @param keytab empty without Kerberos

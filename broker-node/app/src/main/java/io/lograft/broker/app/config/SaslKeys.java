@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** Reads the settings that say which SASL mechanisms are accepted where, and those of Kerberos. */
+/** Parses and validates the broker's SASL and Kerberos settings into a {@link SaslConfig}. */
 final class SaslKeys {
     static final Setting<List<String>> LISTENERS = SecuritySettingTable.PLAINTEXT_LISTENERS.readAs(SaslKeys::words);
     static final Setting<Set<String>> MECHANISMS =

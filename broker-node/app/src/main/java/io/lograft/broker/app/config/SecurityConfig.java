@@ -9,13 +9,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The settings for authentication and authorization.
+ * The broker's configuration of TLS, authentication, authorization and auditing.
  *
- * @param isChosen false where the broker is open because security is not configured
- * @param isPlaintextMeant the settings are from a file of Kafka, whose listeners say PLAINTEXT
- * @param directory with its certificates; empty for an open broker
- * @param superUsers their names
- * @param auditFile empty for standard output
+ * @param isChosen false if the broker is open only because security is not configured
+ * @param isPlaintextMeant true if the settings come from a Kafka configuration, whose listeners say PLAINTEXT
+ * @param directory holds the broker's certificates; empty for an open broker
+ * @param superUsers the names of the super users
+ * @param auditFile empty for the default, {@code audit.jsonl} in the first log directory
  */
 public record SecurityConfig(
         SecurityMode mode,

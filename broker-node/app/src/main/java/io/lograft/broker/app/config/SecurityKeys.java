@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Reads the settings about security. */
+/** Parses and validates the broker's security settings into a {@link SecurityConfig}. */
 final class SecurityKeys {
     static final Setting<Path> DIRECTORY = SecuritySettingTable.SECURITY_DIR.readAs(Path::of);
     static final Setting<SecurityMode> MODE = SecuritySettingTable.SECURITY_MODE.readAs(SecurityKeys::mode);
@@ -92,7 +92,10 @@ final class SecurityKeys {
         return Stream.of(text.split(" *; *")).map(Names::user).collect(Collectors.toUnmodifiableSet());
     }
 
-    /** An attacker who can change the keys in transit can sign in as any user. */
+    /**
+     * Parses the JWKS URL, which must use TLS unless it is local. An attacker who can change the keys in transit can
+     * authenticate as any user.
+     */
     private static URL url(String text) {
         try {
             URL url = URI.create(text).toURL();

@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The logs on disk.
+ * The broker's configuration of its log directories and the partition logs in them.
  *
- * @param directories where partitions lie; a new one goes where there are fewest bytes
- * @param log settings of each partition's log
- * @param produce the rules for batches from clients where their topic says nothing else
- * @param recoveryThreads logs of one directory that are opened or closed at a time
- * @param openFilesMax how many files of logs may be open at a time, in all directories; empty to derive it from the
- *     limit of the process
+ * @param directories the log directories; a new partition goes to the one with the fewest bytes
+ * @param log the settings of each partition's log
+ * @param produce the validation rules for produced batches, unless the topic overrides them
+ * @param recoveryThreads how many logs of one directory are opened or closed at a time
+ * @param openFilesMax how many log files may be open at a time, in all directories; empty to derive it from the
+ *     process's limit
  * @param upkeep background work on logs
  */
 public record StorageConfig(

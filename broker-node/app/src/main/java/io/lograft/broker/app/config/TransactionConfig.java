@@ -3,11 +3,11 @@ package io.lograft.broker.app.config;
 import io.lograft.broker.transaction.TransactionSettings;
 
 /**
- * Transactions.
+ * The broker's configuration of the transaction coordinator and of {@code __transaction_state}.
  *
- * @param partitionCount of the internal topic {@code __transaction_state} when it is created
- * @param replicationFactor of that topic; lowered to the number of brokers that the cluster has
- * @param segmentBytes the size of its segments
+ * @param partitionCount the partition count with which that topic is created
+ * @param replicationFactor its replication factor, capped at the number of brokers
+ * @param segmentBytes its segment size
  */
 public record TransactionConfig(
         TransactionSettings settings, int partitionCount, int replicationFactor, int segmentBytes) {}

@@ -3,11 +3,12 @@ package io.lograft.broker.app.config;
 import java.util.Optional;
 
 /**
- * A line of a Kafka broker's settings that would mean something else here, so that the broker does not start with it.
+ * A Kafka broker setting whose meaning Lograft cannot preserve, and which therefore fails the start.
  *
- * @param line as it is written, or only its name if the value may be secret
- * @param cure what the operator can do
- * @param waivedBy one of Lograft's settings that settles it. Any source may give that, so only the loader can tell.
+ * @param line the setting as written, or only its key if the value may be secret
+ * @param cure what the operator can do about it
+ * @param waivedBy a Lograft setting that resolves the problem if it is set. Any source may set it, so only the loader
+ *     can check that.
  */
 public record UnkeptLine(String line, String cure, Optional<String> waivedBy) {
     ConfigException.Fault fault(String origin) {

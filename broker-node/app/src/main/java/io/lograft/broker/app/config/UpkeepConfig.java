@@ -4,9 +4,10 @@ import io.lograft.broker.host.scrub.ScrubConfig;
 import java.time.Duration;
 
 /**
- * The settings for background work on logs.
+ * The broker's configuration of background work on logs: retention, compaction, moves between directories, and the
+ * scrub.
  *
- * @param retentionCheckInterval how often it is looked for segments that have been kept for long enough
+ * @param retentionCheckInterval how often the broker checks for expired segments
  * @param cleaner the limits of compaction
  * @param moveBytesPerSecond how fast a replica is copied from one directory to another
  */

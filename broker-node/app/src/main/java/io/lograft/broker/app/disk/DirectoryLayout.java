@@ -21,9 +21,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The directories of a broker as its process sees them: whether they can be used, and the file {@code broker.pid} in
- * the first log directory that can be used, which says what process uses them. The file is for people and for
- * {@code broker stop}; what keeps two brokers apart is the lock that the logs take.
+ * Locates, creates and checks a broker's log and metadata directories at startup. It also maintains {@code broker.pid}
+ * in the first usable log directory. That file is only for operators and {@code broker stop}: the log directory's lock
+ * is what keeps out a second broker.
  */
 public final class DirectoryLayout {
     private static final String SHARED_NAME = "metadata";
@@ -82,8 +82,8 @@ public final class DirectoryLayout {
     }
 
     /**
-     * Where the metadata are. {@code metadata.dir} may be one of the log directories, as users of Kafka write it; the
-     * metadata have a directory in it then, since both have a file {@code meta.properties}.
+     * Returns the directory of the quorum's files. If {@code metadata.dir} is also a log directory, as is common in
+     * Kafka, that is a subdirectory, because both need a {@code meta.properties}.
      */
     static Path metadataDirectory(BrokerConfig config) {
         Path named = config.metadata().directory();
@@ -110,7 +110,8 @@ public final class DirectoryLayout {
     }
 
     /**
-     * The first version left the metadata among the logs, and did not start again then: they get their directory now.
+     * Moves the quorum's files into their subdirectory. The first Lograft version put them directly in a shared log
+     * directory, from which a broker cannot restart.
      */
     public static void separate(BrokerConfig config) throws IOException {
         Path shared = config.metadata().directory();
@@ -119,7 +120,7 @@ public final class DirectoryLayout {
         }
     }
 
-    /** Those who start with the settings of their Kafka broker name its directories, too. */
+    /** Rejects a directory that belongs to a Kafka broker, as a reused Kafka configuration may name one. */
     private static void refuseKafkas(String key, Path directory) throws ConfigException {
         String text;
         try {
@@ -148,7 +149,7 @@ public final class DirectoryLayout {
     /** The process that was started last with these directories, if it still runs and has them open. */
     public Optional<ProcessHandle> runningProcess() throws IOException {
         try {
-            // Any byte is a character of this one: a damaged file names no process, and keeps no broker from starting.
+            // ISO-8859-1 decodes any bytes, so a damaged file just names no process and does not block the start.
             String text = Files.readString(pidFile(), StandardCharsets.ISO_8859_1);
             Optional<ProcessHandle> named = ProcessMark.parse(text).flatMap(ProcessMark::find);
             return named.isPresent() && isInUse() ? named : Optional.empty();
@@ -157,7 +158,10 @@ public final class DirectoryLayout {
         }
     }
 
-    /** In a copy of a running broker's directory the file names a process that has the original. */
+    /**
+     * Checks the directory's lock. In a copy of a running broker's directory, the PID file names a process that uses
+     * the original.
+     */
     private boolean isInUse() throws IOException {
         try {
             return LogDirectory.isInUse(new NioFileStore(first()));
@@ -166,12 +170,12 @@ public final class DirectoryLayout {
         }
     }
 
-    /** Says that this process uses the directories. */
+    /** Writes the PID file for this process. */
     public void markRunning() throws IOException {
         Files.writeString(pidFile(), ProcessMark.of(ProcessHandle.current()).text());
     }
 
-    /** Takes back what {@link #markRunning} said. */
+    /** Deletes the PID file that {@link #markRunning} wrote. */
     public void unmark() throws IOException {
         Files.deleteIfExists(pidFile());
     }
@@ -198,7 +202,8 @@ public final class DirectoryLayout {
     }
 
     /**
-     * The first that can be written to: the same one for every process, unless a disk breaks or comes back meanwhile.
+     * Returns the first writable log directory. All processes choose the same one, unless a disk fails or returns in
+     * between.
      */
     private Path first() {
         List<Path> all = config.storage().directories();

@@ -12,28 +12,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Room on a disk that is kept by a file, {@code .reserve}, and given back when others have filled the disk: with it the
- * broker can start, record its registration and write its metadata, and its checkpoints. Records never use it: they are
- * refused long before ({@code DiskBudget}), so only another program can fill the disk to its end. Used by one thread at a
- * time.
+ * Reserves disk space in a ballast file, {@code .reserve}, and frees it when the disk fills up. The broker can then
+ * still start, and write its registration, metadata and checkpoints. Records never use this space: {@code DiskBudget}
+ * rejects them much earlier, so only another program can fill the disk. Used by one thread at a time.
  */
 public final class DiskReserve {
     private static final Logger LOG = LoggerFactory.getLogger(DiskReserve.class);
     private static final String NAME = ".reserve";
     private static final long BYTES_MAX = 16L << 20;
-    /** Of a small disk the file takes this part. */
+    /** On a small disk, the reserve is the disk's size divided by this. */
     private static final int PART = 16;
-    /** The reserve is made again once so many times its size are free. */
+    /** The reserve is recreated once this many times its size is free. */
     private static final int PLENTY = 4;
 
     private static final int BLOCK_BYTES = 1 << 20;
 
     private final Path directory;
     private final Path file;
-    /** Null before the first look. */
+    /** Null before the first check. */
     private FileStore disk;
 
-    /** For a directory that exists. */
+    /** Creates the reserve's handle. The directory must exist. */
     public DiskReserve(Path directory) {
         this.directory = directory;
         this.file = directory.resolve(NAME);
@@ -44,9 +43,9 @@ public final class DiskReserve {
     }
 
     /**
-     * Gives the room back where the disk is about full, takes it where there is plenty.
+     * Frees the reserve if the disk is nearly full, and recreates it if there is plenty of space.
      *
-     * @return bytes that are lacking in the reserve: they must not be taken by records
+     * @return the bytes missing from the reserve, which records must not use
      */
     public long look() throws IOException {
         if (disk == null) {

@@ -21,14 +21,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells a directory whose disk is not mounted from a new one. Both are empty, but a broker that took the first for new
- * would give up its replicas or its vote, and fill the file system below the mount point.
+ * Fails the broker's start if a directory is empty only because its disk is not mounted. A broker that mistook it for a
+ * new directory would give up its replicas or its vote, and fill the file system below the mount point.
  *
- * <p>A disk is expected where {@code /etc/fstab} has one, and where the broker had one at its last start. The broker
- * notes the latter on its other disks. Nothing is checked on a system that does not list its mounts as Linux does.
+ * <p>A disk is expected wherever {@code /etc/fstab} lists one, and wherever the broker had one at its last start. The
+ * broker records the latter on its other disks. Nothing is checked on a system that does not list its mounts as Linux
+ * does.
  *
- * @param mounted the table of what is mounted now
- * @param configured the table of what should be
+ * @param mounted the table of current mounts
+ * @param configured the table of configured mounts
  */
 record ExpectedMounts(Path mounted, Path configured) {
     static final ExpectedMounts OF_MACHINE = new ExpectedMounts(Path.of("/proc/self/mounts"), Path.of("/etc/fstab"));
@@ -60,7 +61,10 @@ record ExpectedMounts(Path mounted, Path configured) {
         }
     }
 
-    /** Notes in each directory where the other disks are mounted. The notes are a precaution, and stop no start. */
+    /**
+     * Records in each directory where the other disks are mounted. This is a precaution, so a failure does not stop the
+     * start.
+     */
     void remember(List<Path> directories) {
         List<Path> present = points(mounted);
         for (Path directory : directories) {

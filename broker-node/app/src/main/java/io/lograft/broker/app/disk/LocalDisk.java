@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 
-/** A log directory of this machine. */
+/** The production {@code Disk}: a log directory on the local file system. */
 public record LocalDisk(Path path, OpenFiles openFiles, DiskTimer timer) implements Disk {
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 

@@ -6,16 +6,19 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Tells the mounts of a file system apart. Its page cache ends with its last mount, also without a reboot.
+ * Reads an id that changes each time a file system is mounted again. Unmounting drops the page cache, just as a reboot
+ * does.
  *
- * <p>The kernel's mount ids do not serve: a container gets new bind mounts at each start, while the page cache lives
- * on. But ext4 and XFS have an entry in {@code /sys/fs} for as long as they are mounted anywhere. That entry gets
- * a new inode number each time, and all containers see the same.
+ * <p>The kernel's mount ids are unsuitable, because a container gets new bind mounts at each start while the page cache
+ * survives. But ext4 and XFS have an entry in {@code /sys/fs} for as long as they are mounted anywhere. Its inode
+ * number is new for each mount, and the same in all containers.
  *
  * @param sys where sysfs is mounted
  */
 record MountIds(Path sys) {
-    /** Empty if the system does not tell, as for a network file system. */
+    /**
+     * Returns the mount id of a directory's file system, or an empty string if it has none, like a network file system.
+     */
     String of(Path directory) throws IOException {
         if (!Files.isReadable(sys.resolve("fs"))) {
             return "";

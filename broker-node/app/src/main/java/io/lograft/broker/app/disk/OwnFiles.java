@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Whether this process may use the files that a broker opens before it opens any log. After one start as another user
- * it may not, and what the libraries say then comes late and names no file. The files of partitions are not looked at:
- * there may be many, and a partition whose files fail does not keep the others from being served.
+ * Checks at startup that this process has permission to use the broker's top-level files and its metadata. It may not
+ * after a start as another user, and the libraries would fail late and without naming the file. Partition files are not
+ * checked: there may be many, and one failed partition does not affect the others.
  */
 public final class OwnFiles {
     /** Files and directories directly in a log directory or in the metadata directory. */
@@ -45,7 +45,7 @@ public final class OwnFiles {
         this.access = access;
     }
 
-    /** With the rights of this process. */
+    /** Returns a checker for the permissions of this process. */
     static OwnFiles ofThisProcess() {
         return new OwnFiles((file, modes) -> file.getFileSystem().provider().checkAccess(file, modes));
     }

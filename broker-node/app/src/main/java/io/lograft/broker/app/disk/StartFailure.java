@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The cause of a failed start, as one line for a person. The JDK's failures of files have nothing but the path for a
- * message, and libraries wrap them; what counts is the file that failed, and why.
+ * Turns the exception of a failed broker start into a one-line message that names the file and the cause. The JDK's
+ * file exceptions have only a path as their message, and libraries wrap them.
  */
 public final class StartFailure {
     private static final int CAUSES_MAX = 20;
@@ -23,7 +23,7 @@ public final class StartFailure {
         return fileFailure(failure).isPresent() ? ErrorCode.STORAGE_ERROR : ErrorCode.UNAVAILABLE;
     }
 
-    /** Cause and file where a file failed, else the message. */
+    /** Returns the file and the cause for a file error, and otherwise the exception's message. */
     public static String describe(Throwable failure) {
         Optional<FileSystemException> file = fileFailure(failure);
         if (file.isEmpty()) {

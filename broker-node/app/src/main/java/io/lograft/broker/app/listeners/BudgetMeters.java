@@ -10,7 +10,10 @@ import io.lograft.broker.transport.ConnectionAdmission;
 import java.util.Map;
 import java.util.function.ToIntFunction;
 
-/** The metrics of connections, of the state that clients leave, and of refusals by a limit. */
+/**
+ * Registers the metrics of the broker's resource limits: usage and limit of connections, producer states and group
+ * state, and the number of refusals by each limit.
+ */
 public final class BudgetMeters {
     private static final Map<String, ToIntFunction<Census>> KINDS = Map.of(
             "client", Census::clients, "broker", Census::brokers, "new", Census::notSignedIn, "http", Census::http);

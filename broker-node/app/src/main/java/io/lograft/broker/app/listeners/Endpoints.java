@@ -41,7 +41,10 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The ports of a broker: gRPC with all services, health and reflection, and HTTP. Made, started and closed once. */
+/**
+ * Runs the broker's gRPC server, with all services plus health and reflection, and its HTTP server for probes, metrics
+ * and the console. Started and closed once.
+ */
 public final class Endpoints implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Endpoints.class);
     private static final long STOP_MS_MAX = 500;
@@ -49,7 +52,10 @@ public final class Endpoints implements AutoCloseable {
     private final NetworkConfig network;
     private final NodeSecurity security;
     private final List<BindableService> services;
-    /** A broker closes a connection whose calls hold too much memory, and that must not be the one of replication. */
+    /**
+     * Relayed calls have their own channels. A broker closes a connection whose calls hold too much memory, and that
+     * must not affect replication.
+     */
     private final PeerChannels relays;
 
     private final MicrometerMetrics metrics;
@@ -62,9 +68,9 @@ public final class Endpoints implements AutoCloseable {
     private HttpPort http;
 
     /**
-     * Listens nowhere yet.
+     * Creates the listeners without opening their ports.
      *
-     * @param services all but health and reflection
+     * @param services all gRPC services except health and reflection
      */
     public Endpoints(
             NetworkConfig network,
@@ -98,7 +104,8 @@ public final class Endpoints implements AutoCloseable {
                 .addTransportFilter(gate)
                 .addTransportFilter(budgets)
                 .intercept(gate)
-                // Interceptors run in reverse order, so a call for another cluster does not fail at the sign-in.
+                // Interceptors run in reverse order, so a call for another cluster is rejected before authentication
+                // can fail.
                 .intercept(targetCheck)
                 .intercept(budgets)
                 .intercept(metrics.grpcInterceptor())
@@ -133,9 +140,8 @@ public final class Endpoints implements AutoCloseable {
     }
 
     /**
-     * Has the health service of gRPC say the same as {@code /readyz}, for the broker and for each of its services. To
-     * be called several times a second; those who watch the service hear of changes only. The gate learns
-     * whether the broker is cut off.
+     * Updates gRPC's health service to match {@code /readyz}, for the broker and each service, and makes gRPC reject
+     * clients while the broker is isolated. Call it several times a second. Watchers are notified only of changes.
      */
     public void tellHealth() {
         if (readiness.isCutOff()) {
@@ -181,7 +187,7 @@ public final class Endpoints implements AutoCloseable {
                 : new InetSocketAddress(listener.host(), listener.port());
     }
 
-    /** The same services for another front of this broker. */
+    /** Returns in-process access to the gRPC services, for another protocol front of this broker. */
     public LocalCalls localCalls() {
         return new LocalCalls(services, readiness::isCutOff, RestApi.FEEDING_MAX);
     }

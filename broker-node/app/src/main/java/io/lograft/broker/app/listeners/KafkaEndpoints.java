@@ -45,11 +45,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The ports for Kafka's protocol. Others learn from the metadata where this broker's are: it announces them whenever
- * its registration lacks them, which is so after each start.
+ * Opens and closes the broker's Kafka listeners, once. It publishes their advertised addresses in the metadata whenever
+ * the broker's registration lacks them, as after each start.
  *
- * <p>The ports refuse connections until the broker is unfenced for the first time. All clients pass over such a port,
- * but some take a connection that ends without an answer for wrong TLS settings. Opened and closed once.
+ * <p>The ports refuse connections until the broker is first unfenced. Every client skips such a port, whereas some
+ * mistake a connection that closes without a response for a TLS misconfiguration.
  */
 public final class KafkaEndpoints implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaEndpoints.class);
@@ -72,9 +72,9 @@ public final class KafkaEndpoints implements AutoCloseable {
     private record Reservation(HostPort configured, ReservedPort port) {}
 
     /**
-     * Listens nowhere yet.
+     * Creates the listeners without opening their ports.
      *
-     * @param others the ports of the other protocols, which are open when these are opened
+     * @param others the gRPC and HTTP listeners, which are opened before these
      */
     public KafkaEndpoints(BrokerConfig config, BrokerSession session, Endpoints others) {
         this.config = config;
@@ -151,10 +151,10 @@ public final class KafkaEndpoints implements AutoCloseable {
     }
 
     /**
-     * Opens the reserved ports once the metadata show this broker unfenced, so that its answers name it.
+     * Opens the reserved ports once this broker is unfenced, so that its Metadata responses include it.
      *
      * @param opener may wait for a network thread, which the metadata loop must not
-     * @param fatal told of a port that another program has taken meanwhile
+     * @param fatal called if another program has taken a port in the meantime
      */
     public void openWhenUnfenced(Executor opener, Consumer<Throwable> fatal) {
         CompletableFuture<Void> unfenced = new CompletableFuture<>();
@@ -204,7 +204,7 @@ public final class KafkaEndpoints implements AutoCloseable {
         return isOpen ? "" : "opening its Kafka listeners";
     }
 
-    /** This broker's own count before the cluster knows them. */
+    /** Returns a broker's Kafka addresses. The local ones are used even before the metadata have them. */
     private List<BrokerAddress> addressesOf(BrokerImage broker) {
         if (broker.id().equals(config.brokerId())) {
             return addresses;
@@ -218,7 +218,7 @@ public final class KafkaEndpoints implements AutoCloseable {
                 broker.kafkaAddresses().isEmpty() ? probed.of(broker.ref()) : broker.kafkaAddresses());
     }
 
-    /** Another broker's addresses in the order of this broker's listeners. One without a namesake matches by its place. */
+    /** Orders another broker's addresses like this broker's listeners, matching by name or else by position. */
     static List<BrokerAddress> inOrderOf(List<String> ownNames, List<String> names, List<BrokerAddress> addresses) {
         if (ownNames.isEmpty() || names.size() != addresses.size() || addresses.isEmpty()) {
             return addresses;
@@ -231,7 +231,7 @@ public final class KafkaEndpoints implements AutoCloseable {
         return ordered;
     }
 
-    /** For the answer to a probe. */
+    /** Returns this broker's Kafka addresses, for the response to a probe. */
     public List<BrokerEndpoint> endpoints() {
         return addresses.stream()
                 .map(own -> BrokerEndpoint.newBuilder()
@@ -242,7 +242,10 @@ public final class KafkaEndpoints implements AutoCloseable {
                 .toList();
     }
 
-    /** Sees to it that brokers know each other's addresses. */
+    /**
+     * Keeps this broker's addresses in the metadata, or polls the other brokers if the metadata version cannot store
+     * them.
+     */
     public void keepAnnounced(EventLoop metadata, PeerCalls peers) {
         if (!addresses.isEmpty()) {
             metadata.scheduleEvery(ANNOUNCE_MS, () -> {
@@ -268,8 +271,8 @@ public final class KafkaEndpoints implements AutoCloseable {
     }
 
     /**
-     * A broker that is cut off takes itself for the leader, so its clients get no error that makes them look for another.
-     * A lost connection does. It is repeated, because a client may have asked this broker again.
+     * Periodically disconnects all clients while the broker is isolated. It still believes that it leads, so only a
+     * lost connection makes clients look for another leader. This repeats because a client may reconnect.
      */
     public void sendClientsAwayWhile(BooleanSupplier isCutOff, EventLoop metadata) {
         metadata.scheduleEvery(SEND_AWAY_MS, () -> {

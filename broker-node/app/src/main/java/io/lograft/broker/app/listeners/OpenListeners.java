@@ -18,14 +18,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a broker from being open to a network by oversight. Data of a build that knew no security go on being served as
- * they were; all others are marked, so that a lost {@code security.dir} stops a broker instead of opening it.
+ * Refuses to start a broker that would be reachable from the network without security, unless that was configured
+ * explicitly. A broker whose data come from a version without security stays open. All other log directories get marker
+ * files, so that a lost {@code security.dir} setting stops the broker instead of exposing it.
  */
 public record OpenListeners(BrokerConfig config) {
     private static final Logger LOG = LoggerFactory.getLogger(OpenListeners.class);
     private static final String OPEN = "there is no access control: anyone who can reach {} may read, write and delete";
     private static final String MARK = ".security";
-    /** The last start required security. */
+    /** The marker file that shows that the last start required security. */
     private static final String SECURED = ".secured";
 
     private static final String WAYS =
@@ -47,7 +48,7 @@ public record OpenListeners(BrokerConfig config) {
         }
     }
 
-    /** For a broker that starts, before its logs are opened. */
+    /** Writes the marker files and logs the security mode. Call it at startup, before the logs are opened. */
     public void markAndTell() {
         SecurityConfig security = config.security();
         boolean mayReadVariables = !anyDirectoryHas("meta.properties") || anyDirectoryHas(StorageConfig.VARIABLES_MARK);
@@ -100,7 +101,10 @@ public record OpenListeners(BrokerConfig config) {
         return config.storage().directories().stream().anyMatch(directory -> Files.exists(directory.resolve(file)));
     }
 
-    /** Empty for none. A host that has no address is left to the opening of its port, which says so. */
+    /**
+     * Returns the non-loopback listeners as text, or an empty string. An unresolvable host is skipped, because opening
+     * its port reports that.
+     */
     private String beyondLoopback() {
         NetworkConfig network = config.network();
         return Stream.concat(

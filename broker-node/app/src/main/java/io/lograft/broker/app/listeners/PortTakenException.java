@@ -4,7 +4,7 @@ import io.lograft.broker.app.config.HostPort;
 import java.io.IOException;
 
 /**
- * A listener of the broker cannot be opened, as another program has its port, or the address is none of this machine.
+ * Thrown when a listener cannot be opened, because its port is in use or its address does not belong to this machine.
  */
 public final class PortTakenException extends IOException {
     private static final long serialVersionUID = 1L;

@@ -15,8 +15,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 
 /**
- * Where Kafka's clients reach other brokers, as these say themselves. Metadata version 1 has no place for it, and an
- * operator wants to try such clients while the brokers can still go back. Safe for use by several threads.
+ * Fetches and caches the other brokers' advertised Kafka addresses while the cluster has metadata version 1, which
+ * cannot store them. Operators can then try Kafka clients while a downgrade is still possible. Thread-safe.
  */
 final class ProbedAddresses {
     private final Map<BrokerRef, CompletableFuture<ProbeResponse>> answers = new ConcurrentHashMap<>();
@@ -35,7 +35,7 @@ final class ProbedAddresses {
                         asked.id(), ControllerServiceGrpc.getProbeMethod(), ProbeRequest.getDefaultInstance())));
     }
 
-    /** None until the broker has answered. */
+    /** Returns a broker's addresses, or none until it has responded. */
     List<BrokerAddress> of(BrokerRef broker) {
         CompletableFuture<ProbeResponse> answer = answers.get(broker);
         if (answer == null || answer.state() != Future.State.SUCCESS) {

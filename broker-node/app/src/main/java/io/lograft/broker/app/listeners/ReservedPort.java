@@ -59,7 +59,7 @@ final class ReservedPort implements AutoCloseable {
         }
     }
 
-    /** With the port that the system chose, if 0 was asked for. */
+    /** Returns the bound address, with the actual port if port 0 was requested. */
     InetSocketAddress address() {
         return address;
     }

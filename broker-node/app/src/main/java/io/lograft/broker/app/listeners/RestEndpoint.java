@@ -18,7 +18,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The port for records and queues over plain HTTP, with the same TLS as the HTTP port. Opened and closed once. */
+/**
+ * The listener for the REST API that serves records and queues. It uses the same TLS settings as the broker's HTTP
+ * port. Opened and closed once.
+ */
 public final class RestEndpoint implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RestEndpoint.class);
 

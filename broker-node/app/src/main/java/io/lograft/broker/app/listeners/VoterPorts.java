@@ -15,8 +15,8 @@ public final class VoterPorts {
     private VoterPorts() {}
 
     /**
-     * The Raft server opens its port in the background, only once the quorum forms; whether it can is better known at
-     * once.
+     * Fails early if the Raft port cannot be bound. The Raft server itself opens it in the background, only once the
+     * quorum forms.
      */
     public static void checkRaftListener(BrokerConfig config) throws IOException {
         if (!config.isVoter()) {
@@ -33,8 +33,8 @@ public final class VoterPorts {
     }
 
     /**
-     * Others find this broker by its registration, but a quorum forms, and is found at first, by the configuration
-     * alone.
+     * Warns if {@code metadata.voters} has the wrong gRPC port for this broker. A quorum is formed and first found by
+     * that setting alone.
      */
     public static void warnOfStaleVoters(BrokerConfig config, int grpcPort) {
         HostPort advertised = config.network().advertised();

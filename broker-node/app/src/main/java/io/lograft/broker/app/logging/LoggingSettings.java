@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
-/** Puts {@code logging.level} and {@code logging.format} into effect. Safe for use by several threads. */
+/** Applies {@code logging.level} and {@code logging.format} to Logback. Thread-safe. */
 public final class LoggingSettings {
     public static final LoggingSettings OF_PROCESS = new LoggingSettings();
 

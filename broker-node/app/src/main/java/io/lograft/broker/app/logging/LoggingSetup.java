@@ -15,11 +15,11 @@ import java.util.List;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sets logging up: a line for each state change of a broker, on its standard output; only warnings, on standard error,
- * in a command or a test. In code, because reading an XML file would double the start-up time of a command. An operator
- * can name another configuration with {@code LOGRAFT_JAVA_OPTS=-Dlogback.configurationFile=FILE}.
+ * Configures Logback. A broker logs its state changes to standard output, while a command or a test logs only warnings,
+ * to standard error. This is done in code, because parsing XML would double a command's startup time. An operator can
+ * override it with {@code LOGRAFT_JAVA_OPTS=-Dlogback.configurationFile=FILE}.
  *
- * <p>Logback makes one instance, on the thread that logs first.
+ * <p>Logback creates one instance, on the thread that logs first.
  */
 @ConfiguratorRank(ConfiguratorRank.CUSTOM_TOP_PRIORITY)
 public final class LoggingSetup extends ContextAwareBase implements Configurator {
@@ -36,17 +36,22 @@ public final class LoggingSetup extends ContextAwareBase implements Configurator
     /** Held here, because the JDK forgets the settings of an unreferenced logger. */
     private static final java.util.logging.Logger JUL_ROOT = java.util.logging.Logger.getLogger("");
 
-    /** Those of gRPC's channels, ours and Raft's; held for the same reason. */
+    /**
+     * The loggers of gRPC's channels, in both our copy and Ratis'. They are referenced so that they keep their
+     * settings.
+     */
     private static final List<java.util.logging.Logger> JUL_CHANNELS = List.of(
             java.util.logging.Logger.getLogger("io.grpc.internal.ManagedChannelImpl"),
             java.util.logging.Logger.getLogger("org.apache.ratis.thirdparty.io.grpc.internal.ManagedChannelImpl"));
 
-    /** The same of their servers. */
+    /**
+     * The loggers of gRPC's servers, in both our copy and Ratis'. They are referenced so that they keep their settings.
+     */
     private static final List<java.util.logging.Logger> JUL_SERVERS = List.of(
             java.util.logging.Logger.getLogger("io.grpc.netty.NettyServerHandler"),
             java.util.logging.Logger.getLogger("org.apache.ratis.thirdparty.io.grpc.netty.NettyServerHandler"));
 
-    /** Libraries that tell more than an operator wants to know. Those for S3 would print tokens and records. */
+    /** Libraries that are too verbose for operators. Those for S3 would print tokens and records. */
     private static final List<String> QUIET =
             List.of("org.apache.ratis", "io.netty", "io.grpc", "org.rocksdb", "org.apache.hc", "software.amazon");
 
@@ -65,7 +70,7 @@ public final class LoggingSetup extends ContextAwareBase implements Configurator
             "io.netty.util.internal.MacAddressUtil",
             "org.apache.ratis.thirdparty.io.netty.util.internal.MacAddressUtil");
 
-    /** Says that this process is a broker; to be called before anything logs. */
+    /** Selects the broker's logging configuration. Call it before anything logs. */
     public static void forBroker() {
         System.setProperty(BROKER_PROPERTY, "true");
         // gRPC writes to the JDK's own logger; only what is wrong, but with its cause.
@@ -99,7 +104,7 @@ public final class LoggingSetup extends ContextAwareBase implements Configurator
         QUIET.forEach(name -> context.getLogger(name).setLevel(Level.WARN));
         SILENT.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
         HARDWARE_ADDRESS.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
-        // A mirror reports the trouble with its source itself: once, and without the secrets of its file.
+        // A mirror reports failures of its source itself: once, and without the secrets in its file.
         if (isBroker || Boolean.getBoolean(KAFKA_TOOL_PROPERTY)) {
             context.getLogger("org.apache.kafka").setLevel(Level.OFF);
         }

@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rotates the file that a broker in the background has as its standard output. A process cannot reopen its standard
- * output, and the JVM's own last words go there too. So the file is copied and then emptied, as logrotate's copytruncate
- * does. The file is open for appending, so the next line lands at its start.
+ * Rotates the file to which a background broker's standard output is redirected. A process cannot reopen its standard
+ * output, which also gets the JVM's crash messages. So the file is copied and then truncated, like logrotate's
+ * copytruncate. It is open for appending, so the next line lands at its start.
  */
 public final class OutputRotation {
     /** The system property by which the starting process names the file. */

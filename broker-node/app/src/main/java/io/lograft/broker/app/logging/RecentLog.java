@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 
 /**
- * Keeps the end of the broker's log in memory, for a debug bundle. The log itself may be in a file, in the journal or in
- * a container's output, where the broker cannot read it. Safe for use by several threads.
+ * A Logback appender that keeps the broker's most recent log lines in memory, for a debug bundle. The real log may go
+ * to a file, journald or a container's output, where the broker cannot read it. Thread-safe.
  */
 public final class RecentLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
     public static final RecentLog OF_PROCESS = new RecentLog(1 << 20);
@@ -49,7 +49,7 @@ public final class RecentLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
         }
     }
 
-    /** The oldest line first. */
+    /** Returns the retained lines, oldest first. */
     public synchronized String text() {
         return entries.stream()
                 .map(entry -> new String(entry, StandardCharsets.UTF_8))

@@ -9,8 +9,8 @@ import java.util.logging.Filter;
 import java.util.logging.LogRecord;
 
 /**
- * Reports once a minute that a peer's name does not resolve. A container's name is gone while it is stopped; a broker tries
- * that peer many times a second, and gRPC would log a stack trace for each try.
+ * A log filter that replaces gRPC's name resolution errors with one line per address and minute. A stopped container's
+ * name does not resolve, the broker retries many times a second, and gRPC would log a stack trace each time.
  */
 final class UnresolvedNames implements Filter {
     private static final Duration PAUSE = Duration.ofMinutes(1);

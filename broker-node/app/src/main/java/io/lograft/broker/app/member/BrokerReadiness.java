@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Whether the broker works, and whether it serves. Safe for use by several threads. */
+/** Tracks the broker's health and readiness, as reported by {@code /healthz} and {@code /readyz}. Thread-safe. */
 public final class BrokerReadiness {
     /** The state of a broker that reads its logs, as {@code /readyz} reports it. */
     public static final String RECOVERING = "recovering its logs";
@@ -45,11 +45,11 @@ public final class BrokerReadiness {
     }
 
     /**
-     * Readiness also waits for the broker's own voter.
+     * Makes readiness depend on the broker's voter too.
      *
-     * @param missing what keeps it from starting
-     * @param obstacle what keeps the quorum from bearing the loss of a broker, as far as this start has to see to it;
-     *     asked only while nothing else keeps the broker from serving
+     * @param missing supplies why the voter cannot start
+     * @param obstacle supplies why the quorum cannot yet survive the loss of a broker, as far as this start affects
+     *     that; queried only if nothing else blocks readiness
      */
     public void alsoAwaits(Supplier<String> missing, Supplier<String> obstacle) {
         quorumMissing = missing;
@@ -80,13 +80,13 @@ public final class BrokerReadiness {
         };
     }
 
-    /** The broker reads its logs until this is done, which explains any other obstacle. */
+    /** Reports log recovery as the reason for not being ready, until this future completes. */
     void recovering(CompletableFuture<?> recovery) {
         isRecovering = true;
         var unused = recovery.whenComplete((logs, failure) -> isRecovering = false);
     }
 
-    /** It serves, unless it is stopping or broken. True where it did not before. */
+    /** Marks the broker as ready, unless it is stopping or broken. Returns true if it was not ready before. */
     public synchronized boolean ready() {
         boolean isNews = !isFinal && !obstacle.isEmpty();
         if (isNews) {
@@ -95,7 +95,7 @@ public final class BrokerReadiness {
         return isNews;
     }
 
-    /** It does not serve now, for this reason. */
+    /** Marks the broker as not ready, for this reason. */
     synchronized void notReady(String reason) {
         if (!isFinal) {
             obstacle = reason;
@@ -111,13 +111,13 @@ public final class BrokerReadiness {
         return isCutOff;
     }
 
-    /** It will not serve any more. */
+    /** Marks the broker as permanently not ready, because it is stopping. */
     public synchronized void stopping() {
         obstacle = "stopping";
         isFinal = true;
     }
 
-    /** It will not work any more. */
+    /** Marks the broker as permanently unhealthy and not ready. */
     synchronized void broken(String reason) {
         fault = reason;
         obstacle = reason;
@@ -129,7 +129,7 @@ public final class BrokerReadiness {
         return new HttpEndpoints.State(now.isEmpty(), now.isEmpty() ? "broker " + broker + " is up" + noted() : now);
     }
 
-    /** The verdict of {@link #readiness} without its words, which are costly to gather. */
+    /** Returns the result of {@link #readiness} without building its message, which is costly. */
     public boolean isReady() {
         return obstacle.isEmpty() && voterObstacle.get().isEmpty() && !isSick();
     }
@@ -151,9 +151,9 @@ public final class BrokerReadiness {
     }
 
     /**
-     * Whether a rolling restart may go on to the next broker: this one has been ready with its replicas in sync. After
-     * that it fails only while the cluster could not spare another broker because of this one. An election of the
-     * controller must not take all brokers out of a load balancer, as their leaders still serve.
+     * Returns whether a rolling restart may continue with the next broker, which requires that this one has been ready
+     * with its replicas in sync. After that, it fails only while this broker makes another stop unsafe. A controller
+     * election must not take all brokers out of a load balancer, because their leaders still serve.
      */
     public HttpEndpoints.State inSyncReadiness() {
         if (!hasBeenInSync || isFinal) {

@@ -2,7 +2,10 @@ package io.lograft.broker.app.member;
 
 import io.lograft.model.ErrorCode;
 
-/** The cluster does not take this broker: its id is taken, say, or it belongs to another cluster. */
+/**
+ * Signals that the controller has rejected this broker's registration, for example because its id is in use or it
+ * belongs to another cluster.
+ */
 public final class BrokerRefusedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -33,9 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * From a fresh process to a broker that takes part: recovers the logs, registers, records the registration in the
- * directory, and asks to be let in with the list of replicas that it cannot vouch for. Where the directory has lost
- * what the broker had before, the registration is recorded only once the broker is let in. Owned by: metadata loop.
+ * Runs a broker's startup sequence: it recovers the logs, registers with the controller, stores the broker epoch in
+ * each log directory, and requests unfencing with the list of its lost replicas. A directory that has lost data stores
+ * the epoch only after the broker is unfenced. Owned by: metadata loop.
  */
 final class BrokerStartup implements ImageListener {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerStartup.class);
@@ -72,14 +72,14 @@ final class BrokerStartup implements ImageListener {
     }
 
     /**
-     * Starts the recovery of the logs, and the session. Any thread.
+     * Starts log recovery and the controller session. Any thread may call this.
      *
-     * @param logConfig of logs whose topic is not known yet
-     * @param mayJoin the broker asks to be let in only when this is complete
+     * @param logConfig the configuration for logs whose topic is not known yet
+     * @param mayJoin the broker requests unfencing only once this completes
      */
     void begin(LogConfig logConfig, CompletableFuture<Void> mayJoin) {
         this.mayJoin = mayJoin;
-        // First, so that being let in is recorded before a replica runs and can join an in-sync set.
+        // This listener comes first, so that the unfencing is stored before a replica runs and can join an ISR.
         session.addListener(this);
         session.addListener(feed);
         long startMs = loop.clock().nowMs();
@@ -130,14 +130,14 @@ final class BrokerStartup implements ImageListener {
         });
     }
 
-    /** This process has been let in before, and has registered again since. */
+    /** Requests unfencing for a process that was unfenced before and has registered again. */
     private void askToBeLetInAgain(long epoch) {
         leaders.reopenAll();
         Set<PartitionId> givenUp = replicas.placesIn(ReplicaLife.State.GIVEN_UP).stream()
                 .map(Place::id)
                 .collect(Collectors.toSet());
         List<LostReplica> lost = LostReplicas.ofDamaged(session.image(), self, givenUp);
-        // The directories are those it was let in with; what they have lost since shows when they are read again.
+        // The directories are those that were unfenced before. Later losses are found when they are read again.
         hosts.onEach(storage -> storage.record(session.clusterId(), epoch))
                 .thenCompose(recorded -> reporter.reportFailures(epoch))
                 .thenRun(() -> {
@@ -226,7 +226,10 @@ final class BrokerStartup implements ImageListener {
         }
     }
 
-    /** Brokers that should have been one cluster are easily started as several, and work. */
+    /**
+     * Logs that this is a single-node cluster, because brokers meant for one cluster are easily started as separate
+     * ones without any error.
+     */
     private void tellOfSingleNode(ClusterImage image) {
         List<VoterAddress> voters = session.voters().addresses();
         if (image.brokers().size() == 1 && voters.size() == 1) {

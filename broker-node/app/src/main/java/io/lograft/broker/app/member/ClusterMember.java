@@ -54,13 +54,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A broker without its listeners: its session, log directories, replicas and replication streams. It reaches threads,
- * clocks, disks and the network only through its arguments, so that the simulator runs this very class. Safe for use by
- * several threads.
+ * Creates and connects the parts of a broker that replicate partitions: the controller session, log directories,
+ * replicas and replication streams. It has no listeners. Threads, clocks, disks and the network are all injected, so
+ * the simulator runs this same class. Thread-safe.
  */
 public final class ClusterMember {
 
-    /** The member's part of the broker's configuration. */
+    /** The part of the broker's configuration that replication needs. */
     public record Settings(
             SessionConfig session,
             ReplicaDefaults defaults,
@@ -69,7 +69,7 @@ public final class ClusterMember {
             JournalConfig journal,
             Upkeep upkeep) {}
 
-    /** The pace of work in the background. */
+    /** The intervals and limits of background work on logs. */
     public record Upkeep(
             int recoveryThreads,
             long checkpointMs,
@@ -78,10 +78,10 @@ public final class ClusterMember {
             ScrubConfig scrub) {}
 
     /**
-     * The process around the member.
+     * The injected threads, clock, network, disks and callbacks.
      *
-     * @param voters told the voters of the metadata quorum, and those whose log stands still
-     * @param fatal told that the broker cannot go on; expected to end the process
+     * @param voters receives the voters of the metadata quorum, and those whose log has stalled
+     * @param fatal called when the broker cannot continue; expected to end the process
      */
     public record Environment(
             ThreadSource threads,
@@ -204,12 +204,12 @@ public final class ClusterMember {
                 .build();
     }
 
-    /** Recovers the logs, registers, and asks to be let in. */
+    /** Recovers the logs, registers with the controller, and requests unfencing. */
     public void start() {
         start(CompletableFuture.completedFuture(null));
     }
 
-    /** The same for a broker that asks to be let in only when {@code mayJoin} is complete. */
+    /** Recovers the logs and registers, but requests unfencing only once {@code mayJoin} completes. */
     public void start(CompletableFuture<Void> mayJoin) {
         vitals.start();
         startup.begin(settings.defaults().log(), mayJoin);
@@ -246,7 +246,7 @@ public final class ClusterMember {
         return registry;
     }
 
-    /** By which the partitions here ask transaction coordinators. */
+    /** Returns the interface through which local partitions call transaction coordinators. */
     public CoordinatorPort coordinatorPort() {
         return coordinatorPort;
     }

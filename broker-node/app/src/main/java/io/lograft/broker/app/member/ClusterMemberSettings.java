@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Supplier;
 
-/** Picks the settings of a {@link ClusterMember} from the broker's configuration. */
+/** Builds the session, replica and log settings for a {@link ClusterMember} from the broker's configuration. */
 public final class ClusterMemberSettings {
     private static final long CHECKPOINT_MS = 5_000;
 

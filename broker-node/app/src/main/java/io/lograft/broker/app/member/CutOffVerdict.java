@@ -5,10 +5,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Tells a broker that is cut off from one whose cluster has no controller at all. The first has outdated metadata, and
- * its clients are better off at another broker. The second must keep its clients, because its leaders still serve.
+ * Decides whether a broker without a controller session is isolated by a network partition, or the whole cluster has no
+ * controller. An isolated broker has stale metadata, so its clients should move to other brokers. Otherwise it must
+ * keep them, because its leaders still serve.
  *
- * <p>A broker that does not answer may be dead or out of reach, and counts as out of reach. Pure; for one thread.
+ * <p>A broker that does not respond may be dead or unreachable, and counts as unreachable. Pure; used by one thread.
  */
 final class CutOffVerdict {
     /** An election ends well within this time. */
@@ -21,13 +22,16 @@ final class CutOffVerdict {
     private int badSurveyCount;
 
     /**
-     * What a broker without a controller has learnt by asking.
+     * The result of polling the other brokers.
      *
-     * @param servers the brokers that were live when it last heard of them, and may have replicas
-     * @param hasController the answer of each broker that gave one, including this broker
+     * @param servers the brokers that were last known to be live, and may have replicas
+     * @param hasController the response of each broker that gave one, including this broker
      */
     record Survey(List<BrokerId> voters, List<BrokerId> servers, Map<BrokerId, Boolean> hasController) {
-        /** A few silent brokers could not take over. If they are dead, all others would send their clients away. */
+        /**
+         * Returns true if another broker has a controller, or enough brokers are silent that they could run the
+         * cluster. Fewer could not take over, and if they were dead, all others would wrongly reject their clients.
+         */
         boolean mayOthersServeBetter() {
             return hasController.containsValue(true)
                     || (silentCount(voters) > voters.size() / 2 && silentCount(servers) > servers.size() / 3);
@@ -38,7 +42,7 @@ final class CutOffVerdict {
         }
     }
 
-    /** The broker has a session with a controller. */
+    /** Records that the broker has a controller session. */
     void connected(long nowMs) {
         connectedMs = nowMs;
         badSurveyCount = 0;

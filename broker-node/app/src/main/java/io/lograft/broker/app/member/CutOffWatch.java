@@ -13,7 +13,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks the other brokers for a {@link CutOffVerdict} while this one has no controller. Owned by: metadata loop. */
+/**
+ * Polls the other brokers while this one has no controller, so that {@link CutOffVerdict} can decide whether it is
+ * isolated, and updates the broker's readiness. Owned by: metadata loop.
+ */
 public final class CutOffWatch {
     private static final Logger LOG = LoggerFactory.getLogger(CutOffWatch.class);
     private static final long LOOK_MS = 100;

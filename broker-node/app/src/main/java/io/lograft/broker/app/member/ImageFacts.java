@@ -14,7 +14,10 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Answers out of the newest image. Safe for use by several threads. */
+/**
+ * Looks up broker addresses, racks and partition leaders in the latest metadata image, for the gRPC services.
+ * Thread-safe.
+ */
 public final class ImageFacts implements ClusterFacts {
     private final Supplier<ClusterImage> image;
 

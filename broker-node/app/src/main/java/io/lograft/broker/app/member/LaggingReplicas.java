@@ -10,14 +10,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The replicas of a broker that must catch up before another broker may stop. */
+/**
+ * Checks whether a broker's out-of-sync replicas make it unsafe to stop another broker. The readiness probe uses this
+ * to hold back a rolling restart.
+ */
 final class LaggingReplicas {
     /** Kubernetes may evict one unready pod, but none of two. More would only leave its service with fewer brokers. */
     private static final int UNREADY_MAX = 2;
 
     private LaggingReplicas() {}
 
-    /** One line for people; empty if there are none. Walks over all partitions. */
+    /** Describes the broker's lagging replicas in one line, or returns an empty string. Scans all partitions. */
     static String describe(ClusterImage image, BrokerId broker) {
         int count = 0;
         String first = "";
@@ -33,8 +36,8 @@ final class LaggingReplicas {
     }
 
     /**
-     * Why the stop of another broker would stop writes; empty if that is not for this broker to say. All brokers choose
-     * the same ones to say it, and never all that are live.
+     * Returns why stopping another broker would stop writes, or an empty string if this broker is not one that should
+     * report it. All brokers choose the same reporters, and never all live brokers.
      */
     static String danger(ClusterImage image, BrokerId broker) {
         Map<BrokerId, String> missed = new TreeMap<>();

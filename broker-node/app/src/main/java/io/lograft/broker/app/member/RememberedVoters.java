@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The voters that a broker has heard of last, in a file. After a restart it looks for the controller there too. So it
- * finds its cluster even if every broker in its {@code metadata.voters} has been replaced since. For one thread.
+ * Stores the last known voters of the metadata quorum in a file. After a restart the broker also looks for the
+ * controller at these addresses, so it finds its cluster even if all brokers in its {@code metadata.voters} have been
+ * replaced. Used by one thread.
  */
 public final class RememberedVoters {
     private static final Logger LOG = LoggerFactory.getLogger(RememberedVoters.class);
@@ -49,7 +50,7 @@ public final class RememberedVoters {
         return Stream.concat(configured.stream(), stored.stream()).distinct().toList();
     }
 
-    /** Blocks while it writes. Nothing is written as long as the configuration names all voters. */
+    /** Writes the voters to the file, unless the configuration already lists them all. Blocks. */
     public void remember(List<VoterAddress> voters) {
         List<BrokerId> named = configured.stream().map(VoterAddress::broker).toList();
         if (voters.isEmpty()

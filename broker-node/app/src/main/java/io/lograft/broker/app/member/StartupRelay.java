@@ -15,7 +15,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes what the session tells on to the start-up, which is made after the session. Owned by: metadata loop. */
+/**
+ * Dispatches the events of the broker's controller session to {@link BrokerStartup}, readiness, the clock check and the
+ * voter listener. The startup is attached later, because it is created after the session. Owned by: metadata loop.
+ */
 final class StartupRelay implements SessionListener {
     private static final Logger LOG = LoggerFactory.getLogger(StartupRelay.class);
 

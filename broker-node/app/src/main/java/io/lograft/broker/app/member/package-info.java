@@ -1,5 +1,6 @@
 /**
- * A broker without its listeners, from a fresh process to a ready member of the cluster. {@link
- * io.lograft.broker.app.member.ClusterMember} is the entry, for the real broker and for the simulator.
+ * The part of a broker that joins the cluster and replicates, without listeners: startup, readiness, and the wiring of
+ * replication. {@link io.lograft.broker.app.member.ClusterMember} is the entry point, for both the real broker and the
+ * simulator.
  */
 package io.lograft.broker.app.member;

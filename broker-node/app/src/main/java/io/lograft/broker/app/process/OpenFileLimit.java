@@ -22,7 +22,7 @@ public final class OpenFileLimit {
     /** Descriptors for connections, metadata and jars. */
     static final int OTHERS = 512;
 
-    /** Of these, for all but the connections of clients: jars, threads' selectors, the metadata and their port. */
+    /** The part of those that is not for client connections: jars, selectors, the metadata store and the Raft port. */
     private static final int OWN = 288;
 
     /** Each further network thread has its own epoll, event and timer descriptors. */
@@ -48,7 +48,7 @@ public final class OpenFileLimit {
         return new OpenFiles(files);
     }
 
-    /** The room that the files of logs leave to connections. */
+    /** Returns the connection limits that fit the descriptors left after the log files. */
     public static ConnectionLimits connectionLimits(
             Optional<Integer> configuredFiles, int clientsMax, int networkThreads) throws ConfigException {
         long sockets = socketsMax(configuredFiles, limit(), networkThreads);

@@ -8,26 +8,23 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Tells a process from every other, past and present: its number and when it started. The number alone may have passed
- * to another process since. The time of day at which it started changes when the clock is set, so where the system says
- * it, the start is also kept as the boot and the clock ticks since then.
+ * Identifies an operating system process by its PID and start time, because PIDs are reused. The wall-clock start time
+ * shifts when the clock is set, so the boot id and the ticks since boot are stored too, if available.
  *
- * @param pid number of the process
- * @param startedAtMs when it started, -1 where the system does not say
- * @param startedInBoot the same as {@code BOOT-ID/TICKS}; empty where the system does not say, and in marks of earlier
- *     versions
+ * @param pid the process id
+ * @param startedAtMs the start time, or -1 if unknown
+ * @param startedInBoot the start as {@code BOOT-ID/TICKS}; empty if unknown, or if an earlier version wrote it
  */
 public record ProcessMark(long pid, long startedAtMs, String startedInBoot) {
     private static final long DYING_NS_MAX = 5_000_000_000L;
     private static final long POLL_NS = 10_000_000L;
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
-    /** A mark as earlier versions wrote it. */
+    /** Creates an identity without a boot id, as earlier versions wrote it. */
     public ProcessMark(long pid, long startedAtMs) {
         this(pid, startedAtMs, "");
     }
 
-    /** The mark of a process. */
     public static ProcessMark of(ProcessHandle process) {
         return new ProcessMark(
                 process.pid(),
@@ -61,12 +58,12 @@ public record ProcessMark(long pid, long startedAtMs, String startedInBoot) {
         }
     }
 
-    /** The mark as one line of text, for a file. */
+    /** Formats this as one line for a PID file. */
     public String text() {
         return (pid + " " + startedAtMs + " " + startedInBoot).strip() + "\n";
     }
 
-    /** The process, if it still lives and is the one that was marked. Waits up to 5 s for one that has been killed. */
+    /** Returns the identified process if it is still running. Waits up to 5 s for one that has been killed. */
     public Optional<ProcessHandle> find() {
         return ProcessHandle.of(pid).filter(process -> isOf(of(process))).filter(process -> !hasEnded(process));
     }

@@ -6,15 +6,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * How far a process is from its end. After SIGKILL the kernel takes down its memory, which takes a second or more for a
- * large one; until then its ports and files are not free. After that it may stay in the list of processes until its
- * parent asks for it, in a container without an init forever. Both count as alive for the JVM. Source: proc(5).
+ * Whether an operating system process is running, dying or has ended, according to proc(5). After SIGKILL, the kernel
+ * may need a second or more to free a large process's memory, and its ports and files stay in use until then. It may
+ * then remain a zombie, forever in a container without an init. The JVM reports both as alive.
  */
 public enum ProcessState {
     RUNNING,
-    /** Killed, but not yet without its files. */
+    /** Killed, but its files and ports are not released yet. */
     DYING,
-    /** At most its entry in the list is left. */
+    /** Gone, or a zombie. */
     ENDED;
 
     private static final int PF_EXITING = 0x4;
@@ -23,7 +23,7 @@ public enum ProcessState {
     private static final int THREADS = 17;
     private static final int START_TICKS = 19;
 
-    /** Where the system does not say, a process in the list counts as running. */
+    /** Returns a process's state. Without {@code /proc}, any existing process counts as running. */
     public static ProcessState of(ProcessHandle process) {
         if (!process.isAlive()) {
             return ENDED;

@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The cores and the heap that a broker has, and the threads that follow from them.
+ * Derives the sizes of the broker's thread pools from its cores and heap.
  *
- * @param threadsPerPool the operator's choice, which replaces the rule
+ * @param threadsPerPool the configured size, which overrides the derived one
  */
 public record Resources(int cores, long heapBytesMax, Optional<Integer> threadsPerPool) {
     /** Each thread keeps buffers that no budget counts. bin/jvm-options has the same rule for the JVM's own threads. */
@@ -19,15 +19,15 @@ public record Resources(int cores, long heapBytesMax, Optional<Integer> threadsP
         return new Resources(runtime.availableProcessors(), runtime.maxMemory(), threadsPerPool);
     }
 
-    /** For fetches, for groups and for codecs, each. */
+    /** Returns the number of threads in each of the fetch, group and codec pools. */
     public int loops() {
         return threadsPerPool.orElse(
                 Math.clamp(Math.ceilDiv(heapBytesMax, HEAP_BYTES_PER_THREAD), 2, Math.max(2, cores)));
     }
 
     /**
-     * The network threads, and the loops of partitions that they run. One core is left for fsyncs and fetches, as a further
-     * thread would only part what could be sent together.
+     * Returns the number of network threads, which also run the partition loops. One core is left for fsyncs and
+     * fetches, because another thread would only reduce batching.
      */
     public int writeLoops() {
         return loops() - 1;

@@ -11,13 +11,16 @@ import io.lograft.model.BrokerId;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Opens the store that {@code remote.storage.url} names. Sends no request, so a broker starts while its store is down. */
+/**
+ * Opens the object store (S3 or a directory) that {@code remote.storage.url} names. It sends no request, so a broker
+ * can start while its store is down.
+ */
 public final class ObjectStores {
     private static final String DIRECTORY = "file://";
 
     private ObjectStores() {}
 
-    /** For a tool that runs while the broker is stopped. */
+    /** Opens the configured store for a tool that runs while the broker is stopped. */
     public static ObjectStore open(BrokerId self, RemoteConfig config) {
         return open(self, config, MountCheck.NONE);
     }

@@ -30,7 +30,10 @@ import java.util.Locale;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
-/** A broker's remote storage: its store, its uploads and its reads, with their threads and metrics. */
+/**
+ * Creates and holds a broker's remote (tiered) storage components: the object store, uploads and remote reads, with
+ * their threads and metrics.
+ */
 public final class RemoteStorage implements AutoCloseable {
     private static final int UPLOAD_THREADS = 8;
     private static final int DOWNLOAD_THREADS = 32;
@@ -134,7 +137,10 @@ public final class RemoteStorage implements AutoCloseable {
         return lease.guard(unguardedCallsOn(threads));
     }
 
-    /** The same without the {@link BucketLease}, for checks that change none of the cluster's objects. */
+    /**
+     * Returns store calls that do not check the {@link BucketLease}, for diagnostics that change none of the cluster's
+     * objects.
+     */
     StoreCalls unguardedCallsOn(Executor threads) {
         return new ThreadedStoreCalls(store, threads, counts);
     }

@@ -19,7 +19,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Joins the schema registry to backups and restores, whose module does not know it. */
+/**
+ * Backs up and restores the built-in schema registry. It is an adapter, because the remote storage module does not
+ * depend on the registry.
+ */
 public final class SchemaBackups {
     private SchemaBackups() {}
 

@@ -15,7 +15,10 @@ import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.LocalReplicas;
 import java.util.function.Consumer;
 
-/** Wires the service that shows and tests remote storage. Its threads are its own, so it delays no upload or reader. */
+/**
+ * Creates the gRPC service with which operators describe, probe and verify remote storage. The service has its own
+ * threads, so it delays no upload or read.
+ */
 public record StorageInspection(RemoteStorage remote, RemoteConfig config, ClusterMember member, ThreadSource threads) {
     private static final int PROBE_THREADS = 4;
     private static final int VERIFICATION_THREADS = 16;

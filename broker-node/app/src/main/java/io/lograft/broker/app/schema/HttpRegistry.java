@@ -19,11 +19,11 @@ import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLException;
 
 /**
- * Asks a schema registry, at the first of its URLs that answers. Immutable.
+ * An HTTP client for an external, Confluent-compatible schema registry. It tries the URLs in order. Immutable.
  *
  * <p>It follows no redirect, so credentials and requests go only to the configured hosts.
  *
- * @param securityDirectory certificates and credentials, as {@link RegistryLogin} reads them
+ * @param securityDirectory the certificates and credentials, as {@link RegistryLogin} reads them
  */
 public record HttpRegistry(List<RegistryAddress> addresses, Optional<Path> securityDirectory)
         implements SchemaRegistry {

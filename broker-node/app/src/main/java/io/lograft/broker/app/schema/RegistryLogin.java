@@ -20,8 +20,9 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * The certificates and credentials for a registry, in a directory like that of {@code --security}. Each file is optional.
- * They are read for each request, which is rare, so renewed files need no restart.
+ * Reads the certificates and credentials for an external schema registry, from a directory like that of
+ * {@code --security}. Each file is optional. Requests are rare, so the files are read for each one, and renewing them
+ * needs no restart.
  */
 record RegistryLogin(Path directory) {
     private static final char[] NO_PASSWORD = new char[0];

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The audit log's numbered files. While they cannot be written, each line goes to a second destination, and also waits
- * in memory for the disk. Owned by: the audit's thread.
+ * Writes and rotates the audit log's files. While writes fail, each line goes to a fallback destination, and is also
+ * buffered for a retry. Owned by: the audit thread.
  */
 final class AuditFile implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AuditFile.class);

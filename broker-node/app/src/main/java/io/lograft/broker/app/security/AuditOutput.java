@@ -15,10 +15,11 @@ import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where the lines of the audit go: as they are, whatever level and format the log has. Written by a thread of its own.
+ * Writes audit lines to the audit file or standard output, on its own thread. The broker's logging level and format do
+ * not affect them.
  */
 final class AuditOutput implements AuditSink, AutoCloseable {
-    /** Behind so many the broker waits for the disk; no line is dropped for that. */
+    /** With this many lines queued, callers block instead of dropping lines. */
     private static final int WAITING_LINES_MAX = 16_384;
 
     private static final long FILE_BYTES_MAX = 100L << 20;

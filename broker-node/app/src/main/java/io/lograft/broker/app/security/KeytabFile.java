@@ -18,7 +18,7 @@ import javax.security.auth.kerberos.KerberosPrincipal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a broker's Kerberos keys the same as those in its keytab. One thread looks at the file, and any may ask. */
+/** Loads the broker's Kerberos keytab, and reloads it when it changes. One thread reloads, and any thread may read. */
 final class KeytabFile {
     private static final Logger LOG = LoggerFactory.getLogger(KeytabFile.class);
     private static final int BYTES_MAX = 1 << 20;
@@ -45,7 +45,10 @@ final class KeytabFile {
         tell();
     }
 
-    /** That of krb5.conf, as in Kafka. A broker needs that file for nothing else, so it may be missing. */
+    /**
+     * Returns the default realm from krb5.conf, as Kafka does. The broker needs that file for nothing else, so it may
+     * be missing.
+     */
     private static Optional<String> defaultRealm() {
         try {
             return Optional.of(new KerberosPrincipal("anybody").getRealm());
@@ -58,7 +61,7 @@ final class KeytabFile {
         return kerberos;
     }
 
-    /** Takes the keys of a changed file. If that cannot be used, the former keys stay. */
+    /** Reloads the keys if the file has changed. If it is unusable, the previous keys stay. */
     void look() {
         try {
             byte[] now = read();

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 final class NodeSasl {
     private static final Logger LOG = LoggerFactory.getLogger(NodeSasl.class);
 
-    /** Each is a series that stays until the broker restarts. */
+    /** Limits per-user metrics, because each series stays until the broker restarts. */
     private static final int METERED_USERS_MAX = 200;
 
     private static final int LISTED_CLIENTS_MAX = 1_000;

@@ -65,11 +65,14 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
 import org.slf4j.LoggerFactory;
 
-/** Makes and joins the parts of a broker that say who is let in. An open broker has them too, for its quotas. */
+/**
+ * Creates and connects a broker's TLS, authentication, authorization, quotas and audit log. A broker without security
+ * has one too, for its quotas.
+ */
 public final class NodeSecurity implements AutoCloseable {
     private static final long LOOK_MS = 1_000;
     private static final int LOOP_TASKS_MAX = 20_000;
-    /** Each is a series that stays until the broker restarts. */
+    /** Limits per-user metrics, because each series stays until the broker restarts. */
     private static final int METERED_USERS_MAX = 200;
 
     private final BrokerConfig config;
@@ -205,7 +208,7 @@ public final class NodeSecurity implements AutoCloseable {
                 .orElse(Double.POSITIVE_INFINITY);
     }
 
-    /** The caller closes it. */
+    /** Returns the gRPC transport, which the caller must close. */
     public GrpcTransport transport() {
         return transport;
     }
@@ -253,7 +256,7 @@ public final class NodeSecurity implements AutoCloseable {
         return new ConnectionSetup(requestBytes, sasl.mechanisms(), tls);
     }
 
-    /** With which the SDK calls as this broker. */
+    /** Returns the credentials with which internal SDK clients authenticate as this broker. */
     public Credentials credentials() {
         return mode == SecurityMode.REQUIRED
                 ? Credentials.of(directory.orElseThrow())
@@ -263,7 +266,7 @@ public final class NodeSecurity implements AutoCloseable {
                                 config.brokerId().toString());
     }
 
-    /** For the patterns of groups. */
+    /** Returns true if the principal may read the topic. Used for the pattern subscriptions of groups. */
     public boolean mayRead(String reader, String topic) {
         return gatekeeper.may(Identity.parse(reader), Operation.READ, Resource.topic(topic));
     }
@@ -325,7 +328,7 @@ public final class NodeSecurity implements AutoCloseable {
                 .setMode(mode.word())
                 .setCertificateExpiresMs(
                         certificates.map(own -> own.expiry().toEpochMilli()).orElse(0L))
-                // The health checks show the other notes to anybody, so only this answer names users.
+                // The health checks are public, so only this response names users.
                 .setNote(joined(
                         note(), certificates.map(own -> own.users().note()).orElse("")))
                 .setUpgradeObstacle(certificates

@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Asks the brokers how they are secured. Voters are asked where the configuration has them, as there may be no metadata
- * yet.
+ * Polls all brokers for their security status, such as mode and certificate expiry. It falls back to the voters'
+ * configured addresses, because there may be no metadata yet.
  */
 final class ProtectionSurvey implements AutoCloseable {
     private final Supplier<ClusterImage> image;
@@ -42,7 +42,10 @@ final class ProtectionSurvey implements AutoCloseable {
                 broker -> facts.address(broker).or(() -> Optional.ofNullable(voters.get(broker))));
     }
 
-    /** Each answer by itself; empty for a broker that gives none, which the cluster's health tells of. */
+    /**
+     * Polls each broker separately. A future is empty if its broker does not respond, which the cluster's health report
+     * covers.
+     */
     List<CompletableFuture<Optional<BrokerProtection>>> askEach() {
         return Stream.concat(voters.keySet().stream(), image.get().brokers().keySet().stream())
                 .distinct()

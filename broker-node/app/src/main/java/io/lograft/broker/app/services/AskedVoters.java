@@ -11,7 +11,7 @@ import io.lograft.proto.v1.DescribeVoterRequest;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks live brokers for their identities as voters. Safe for use by several threads. */
+/** Queries a live broker for its voter identity (address and directory id), for quorum administration. Thread-safe. */
 record AskedVoters(ClusterState state, PeerCalls peers) implements QuorumAdmin.VoterIdentities {
     @Override
     public CompletableFuture<Optional<Voter>> ask(BrokerId broker) {

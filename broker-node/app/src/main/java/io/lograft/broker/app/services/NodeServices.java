@@ -59,9 +59,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Makes the gRPC services of a broker out of its parts. */
+/** Creates the broker's gRPC services from its components. */
 public final class NodeServices {
-    /** The parts that serve. */
+    /** The broker components on which the services are built. */
     public record Parts(
             BrokerConfig config,
             SettingSources settings,
@@ -79,7 +79,10 @@ public final class NodeServices {
             return clients.facts();
         }
 
-        /** The way to the controller for clients' changes. */
+        /**
+         * Returns the submitter that sends clients' metadata changes to the controller, and waits until the live
+         * brokers have applied them.
+         */
         public SpreadingSubmitter clientCommands() {
 
             return new SpreadingSubmitter(
@@ -96,7 +99,10 @@ public final class NodeServices {
                                     timeoutMs));
         }
 
-        /** The same for changes of topics. */
+        /**
+         * Returns the submitter for topic changes, which also checks that deletion is enabled and remote storage is
+         * configured.
+         */
         public CommandSubmitter topicCommands() {
             CommandSubmitter deleting = new DeletionGuard(
                     clientCommands(),
@@ -106,7 +112,7 @@ public final class NodeServices {
             return new RemoteStorageGuard(deleting, this::brokersWithoutStore);
         }
 
-        /** The same for the batch of a request that names its timeout. */
+        /** Returns the submitter for a batch of topic changes whose request has its own timeout. */
         public TimedSubmitter timedTopicCommands() {
             return (command, timeoutMs) -> new RemoteStorageGuard(
                             checked -> clientCommands().submit(checked, timeoutMs), this::brokersWithoutStore)
@@ -153,10 +159,10 @@ public final class NodeServices {
         }
     }
 
-    /** The parts that serve clients besides the partitions themselves. */
+    /** The components that client requests need besides the partitions. */
     public record Clients(ImageFacts facts, PeerChannels peers, TransactionCoordinators.Local coordinating) {}
 
-    /** The threads that serve. */
+    /** The event loops on which the services run. */
     public record Threads(EventLoop metadata, EventLoopGroup fetch, EventLoopGroup codec, EventLoopGroup queue) {}
 
     private NodeServices() {}

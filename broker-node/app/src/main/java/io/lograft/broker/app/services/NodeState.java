@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** This broker's view of the cluster, from its session and its configuration. Safe for use by several threads. */
+/**
+ * This broker's view of the cluster (metadata image, controller and voters), from its session and its configuration.
+ * Thread-safe.
+ */
 record NodeState(
         BrokerId self, BrokerSession session, List<BrokerId> configuredVoters, Map<BrokerId, HostPort> external)
         implements ClusterState {
@@ -29,7 +32,7 @@ record NodeState(
         return voters.stream().map(VoterAddress::broker).sorted().toList();
     }
 
-    /** As the controller has told; as configured before it has told anything. */
+    /** Returns the voters that the controller has announced, or the configured ones until it has. */
     @Override
     public List<BrokerId> voters() {
         List<BrokerId> known = ids(session.voters().addresses());

@@ -18,17 +18,18 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Confirms a leadership while there is no controller, by asking the partition's other replicas. A successor would be one
- * of them, and would know its own epoch before it commits anything. Safe for use by several threads.
+ * Confirms that this broker still leads a partition. It normally asks the controller, but without one it polls the
+ * partition's other replicas for their leader epoch. A new leader would be one of them, and would know its epoch before
+ * it commits anything. Thread-safe.
  */
 record WitnessedBarrier(LeadershipBarrier controller, ClusterState state, Witnesses witnesses)
         implements LeadershipBarrier {
-    /** Tells the leader epoch that a broker knows for a partition, or -1. */
+    /** Fetches the leader epoch that a broker knows for a partition, or -1. */
     interface Witnesses {
         CompletableFuture<Integer> epochAt(BrokerId broker, PartitionId partition);
     }
 
-    /** A follower names the epoch when it refuses a question for the leader. */
+    /** Returns a lookup that sends ListOffsets, which a follower rejects with a hint that contains the epoch. */
     static Witnesses over(PeerCalls peers) {
         return (broker, partition) -> {
             OffsetQuery.Builder query = OffsetQuery.newBuilder()
@@ -74,7 +75,10 @@ record WitnessedBarrier(LeadershipBarrier controller, ClusterState state, Witnes
         return passed;
     }
 
-    /** Any other replica could join the in-sync set only by a proposal of this leader, which takes it for fenced. */
+    /**
+     * Returns true if the replica could have become leader. Any other could join the ISR only by a proposal of this
+     * leader, which considers it fenced.
+     */
     private static boolean maySucceed(ClusterImage image, PartitionImage partition, BrokerId broker) {
         return partition.isr().contains(broker)
                 || partition.eligible().contains(broker)

@@ -11,12 +11,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** How the balancer reaches its cluster. No method blocks, and a future may complete on any thread. */
+/**
+ * The balancer's interface to the metadata quorum and the brokers. No method blocks, and a future may complete on any
+ * thread.
+ */
 public interface BalancerPort {
     /** The metadata and the voters as the controller has them. */
     record View(ClusterImage image, List<BrokerId> voters) {}
 
-    /** Empty unless this broker is the controller. */
+    /** Returns the metadata and the voters, or empty unless this broker is the controller. */
     Optional<View> view();
 
     BalanceSettings settings(ClusterImage image);

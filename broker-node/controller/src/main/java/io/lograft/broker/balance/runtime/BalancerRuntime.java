@@ -102,7 +102,7 @@ public final class BalancerRuntime {
         return answer;
     }
 
-    /** Begins these moves. The answer is the first refusal, if there is any. */
+    /** Starts these moves. The reply is the first refusal, if there is any. */
     public CompletableFuture<CommandReply> begin(List<PlannedMove> moves) {
         CompletableFuture<CommandReply> all = CompletableFuture.completedFuture(CommandReply.OK);
         for (MetadataCommand command : Balancer.commands(moves)) {
@@ -124,7 +124,9 @@ public final class BalancerRuntime {
         }
     }
 
-    /** Begins and ends with this broker's term as the controller. */
+    /**
+     * Returns the current view, and creates or drops the balancer as this broker gains or loses the controller role.
+     */
     private Optional<BalancerPort.View> follow() {
         Optional<BalancerPort.View> view = port.view();
         if (view.isEmpty()) {
@@ -137,7 +139,10 @@ public final class BalancerRuntime {
         return view;
     }
 
-    /** Rounds follow each other closely while there is work, and a short waiting time for dead brokers is kept well. */
+    /**
+     * Returns true if a round is due: at once while there is work, and otherwise often enough to notice dead brokers on
+     * time.
+     */
     private boolean isDue(ClusterImage image, long nowMs) {
         BalanceSettings settings = port.settings(image);
         return hadEffects
@@ -148,7 +153,10 @@ public final class BalancerRuntime {
                         .orElse(true);
     }
 
-    /** Brokers of earlier versions cannot report, so none is asked while the cluster may have one. */
+    /**
+     * Collects the brokers' reports, and then continues. None is requested while the cluster may have older brokers,
+     * which cannot report.
+     */
     private void afterReports(Consumer<Optional<BalancerPort.View>> next) {
         CompletableFuture<?>[] reports = follow().filter(view -> view.image().supports(Feature.HEALING)).stream()
                 .flatMap(view -> view.image().replicaBrokers().stream())
@@ -221,7 +229,7 @@ public final class BalancerRuntime {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** A change of the voters may take minutes, and the rounds go on meanwhile. */
+    /** Starts a voter change unless one is running. It may take minutes, and the rounds continue meanwhile. */
     private void changeVoters(String what, Supplier<CompletableFuture<?>> change) {
         if (!isChangingVoters) {
             isChangingVoters = true;
@@ -235,7 +243,7 @@ public final class BalancerRuntime {
         }
     }
 
-    /** The result is the cause of a failure. */
+    /** Logs an action and its failure. The result is the error message, or empty on success. */
     private static CompletableFuture<Optional<String>> attempt(String what, CompletableFuture<?> outcome) {
         LOG.info("{}", what);
         return outcome.handle((done, failure) -> {

@@ -6,10 +6,10 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 
 /**
- * The members with their subscriptions, and the topics' partition counts.
+ * The input of a server-side assignor: the members with their subscriptions, and the topics' partition counts.
  *
  * @param members by member id
- * @param partitionCounts of the topics that members read, all of them
+ * @param partitionCounts for every subscribed topic
  */
 public record AssignorInput(SortedMap<String, Member> members, SortedMap<TopicId, Integer> partitionCounts) {
 

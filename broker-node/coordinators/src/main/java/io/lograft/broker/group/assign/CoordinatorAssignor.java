@@ -7,20 +7,20 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 
 /**
- * A way to spread partitions over members: every partition of a subscribed topic goes to one of the topic's
- * subscribers. The same input has the same result.
+ * A deterministic server-side partition assignor. It assigns every partition of a subscribed topic to one of the
+ * topic's subscribers.
  */
 public sealed interface CoordinatorAssignor permits UniformAssignor, CoordinatorRangeAssignor {
-    /** All there are; the first is the one for members without a wish. */
+    /** All assignors. The first is the default. */
     List<CoordinatorAssignor> ALL = List.of(new UniformAssignor(), new CoordinatorRangeAssignor());
 
-    /** As on the wire. */
+    /** Returns the name used on the wire. */
     String name();
 
     /** The partitions of each member; every member is in the result. */
     SortedMap<String, SortedSet<PartitionId>> assign(AssignorInput input);
 
-    /** The one of this name; the first where it is empty. */
+    /** Returns the assignor with this name, or the default if the name is empty. */
     static Optional<CoordinatorAssignor> named(String name) {
         return ALL.stream()
                 .filter(assignor -> name.isEmpty() || assignor.name().equals(name))

@@ -11,10 +11,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Gives to each member neighbouring partitions of every topic, and the same numbers of all topics where all read the
- * same ones, so that records with one key meet at one member. As Kafka's assignor of that name: members with an
- * instance id first, by it, then the others by their member id; the first ones get one more where it does not come out
- * even.
+ * The server-side range assignor. Each member gets consecutive partitions of every topic. With equal subscriptions it
+ * gets the same numbers in all topics, so records with one key reach one member.
+ *
+ * <p>As in Kafka, static members come first, ordered by instance id, then the others by member id. The first members
+ * get one more partition if the division is uneven.
  */
 public final class CoordinatorRangeAssignor implements CoordinatorAssignor {
     private static final Comparator<Map.Entry<String, AssignorInput.Member>> ORDER = Comparator.comparing(

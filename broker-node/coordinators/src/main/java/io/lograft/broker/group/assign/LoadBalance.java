@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Moves partitions from members with many to members with few. A member can pass a partition on to every member that
- * reads its topic, so a member's surplus can reach another through a chain of members that each give one and get one.
- * Every chain makes the sum of the squared sizes smaller, so this ends.
+ * Evens out the assignment of the {@link UniformAssignor} by moving partitions from members with many to members with
+ * few. A partition can move to any subscriber of its topic, so a surplus may travel along a chain of members that each
+ * give one and get one. Every chain lowers the sum of the squared sizes, so the algorithm terminates.
  */
 final class LoadBalance {
     private final Loads loads;

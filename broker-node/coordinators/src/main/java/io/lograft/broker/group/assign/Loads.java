@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The partitions that each member has so far, while an assignment is made. A member begins with those that it holds and
- * still subscribes to.
+ * The {@link UniformAssignor}'s working state: the partitions assigned to each member so far. A member starts with
+ * those that it holds and still subscribes to.
  */
 final class Loads {
     private final List<Load> all = new ArrayList<>();
@@ -24,7 +24,7 @@ final class Loads {
         final SortedSet<PartitionId> held;
         private final TreeMap<TopicId, TreeSet<PartitionId>> byTopic = new TreeMap<>();
         private int size;
-        /** For {@link LoadBalance}: the search that met this member last, and how it came here. */
+        /** The last search of {@link LoadBalance} that visited this member. The next two fields record its path. */
         int metInSearch;
 
         Load metFrom;
@@ -105,7 +105,7 @@ final class Loads {
         });
     }
 
-    /** In the order of their ids. */
+    /** Returns the loads, ordered by member id. */
     List<Load> all() {
         return all;
     }

@@ -1,7 +1,7 @@
 /**
- * Spreads the partitions of topics over the members that read them, where the coordinator does so. {@link
- * io.lograft.broker.group.assign.CoordinatorAssignor} is the entry.
+ * The server-side partition assignors of consumer groups (KIP-848). The entry is
+ * {@link io.lograft.broker.group.assign.CoordinatorAssignor}.
  *
- * <p>Pure, and the same result for the same input on every broker. Uses only the model.
+ * <p>Pure and deterministic on every broker. Uses only the model.
  */
 package io.lograft.broker.group.assign;

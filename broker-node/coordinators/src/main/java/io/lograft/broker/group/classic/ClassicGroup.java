@@ -19,13 +19,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A group of which one member assigns. Subscriptions and assignments are opaque bytes here. {@link Rebalance} has the
- * table of states.
+ * A group of the classic protocol, in which the leading member assigns partitions. Subscriptions and assignments are
+ * opaque bytes here. {@link Rebalance} has the state table.
  *
- * <p>Only generations are written, when their leader has assigned. A coordinator that takes over knows the last one,
- * and gives each of its members a whole session to make contact. A member that had joined a later one that was never
- * assigned is told that its generation is not the group's, and joins again. So two coordinators may use the same number
- * for different attempts, but only one of these ever gets an assignment.
+ * <p>A generation is persisted only when its leader has assigned. A new coordinator loads the last one, and gives each
+ * member a full session timeout to make contact. A member of a later, unassigned generation gets an illegal-generation
+ * error and rejoins. So two coordinators may use the same generation id for different attempts, but only one of these
+ * ever gets an assignment.
  *
  * <p>Owned by: the shard's loop.
  */
@@ -39,7 +39,7 @@ public final class ClassicGroup implements Group {
     private final ClassicHeartbeatHandler heartbeatHandler;
     private final LeaveHandler leaveHandler;
 
-    /** Without members. */
+    /** Creates an empty group. */
     public ClassicGroup(String groupId) {
         this.groupId = groupId;
         this.members = new ClassicMembers(groupId);

@@ -6,7 +6,7 @@ import io.lograft.broker.group.GroupRequest.Heartbeat;
 import java.util.Optional;
 
 /**
- * Decides about a heartbeat, by which a member also learns that it has to join again.
+ * Handles the classic protocol's Heartbeat request, whose response also signals that the member must rejoin.
  *
  * <p>Owned by: the shard's loop.
  */

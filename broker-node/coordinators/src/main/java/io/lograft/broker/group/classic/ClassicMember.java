@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A member with its protocols, its assignment and its waiting request. At most one request waits at a time; a newer one
- * takes the place of an older one, whose client has given it up. While one waits, the member cannot be expected to send
- * heartbeats, and counts as alive; every wait ends with the state that it belongs to, so this too is bounded.
+ * A member of a classic group, with its protocols, its assignment and its pending JoinGroup or SyncGroup request. At
+ * most one request is pending, and a newer one replaces it. Meanwhile the member counts as alive without heartbeats,
+ * which is bounded because the request completes with its phase of the rebalance.
  *
  * <p>Owned by: the shard's loop.
  */
@@ -70,7 +70,7 @@ final class ClassicMember {
         return timeouts;
     }
 
-    /** In the order of its preference. */
+    /** Returns the member's protocols in order of preference. */
     List<Protocol> protocols() {
         return protocols;
     }
@@ -97,13 +97,16 @@ final class ClassicMember {
         return assignment;
     }
 
-    /** A member of a written generation has had the answer to its join. */
+    /** Sets the assignment. A member of a persisted generation has already received its join response. */
     void assign(Bytes assigned) {
         assignment = assigned;
         hasJoined = true;
     }
 
-    /** The member knows this number as its generation, until the next one forms; 0 if it knows the group's. */
+    /**
+     * Sets the former member epoch that the member uses as its generation id until the next generation forms; 0 if it
+     * uses the group's.
+     */
     void keepConsumerEpoch(int epoch) {
         consumerEpoch = epoch;
     }
@@ -112,12 +115,12 @@ final class ClassicMember {
         return consumerEpoch > 0;
     }
 
-    /** The generation that the member is to name, while the group is in this one. */
+    /** Returns the generation id that the member must send while the group is in this generation. */
     int generationIn(int groupGeneration) {
         return hasConsumerEpoch() ? consumerEpoch : groupGeneration;
     }
 
-    // ---- whether it lives
+    // ---- liveness
 
     void recordContact(long nowMs) {
         hasMadeContact = true;
@@ -129,7 +132,7 @@ final class ClassicMember {
         sessionDueMs = nowMs + timeouts.sessionMs();
     }
 
-    /** False for a member that this coordinator has only read of. */
+    /** Returns false if the member was loaded from the log and has not contacted this coordinator. */
     boolean hasMadeContact() {
         return hasMadeContact;
     }
@@ -166,7 +169,7 @@ final class ClassicMember {
         waitingRequestId = requestId;
     }
 
-    /** Its client has sent a newer request; the older one is answered, so that each gets one answer. */
+    /** Fails the pending request because the client has sent a newer one. Every request must get one response. */
     void giveUpWaiting(GroupContext context) {
         if (wait != Wait.NONE) {
             refuseWaiting(ErrorCode.REBALANCE_IN_PROGRESS, "a newer request of the member replaced it", context);
@@ -178,8 +181,8 @@ final class ClassicMember {
     }
 
     /**
-     * As {@link #giveUpWaiting}, and leaves the member little time to make contact, unless it is a static one, which
-     * may be away.
+     * Fails the pending request because its connection closed. Shortens the session to a grace period, unless the
+     * member is static.
      */
     void loseConnection(GroupContext context) {
         if (wait == Wait.SYNC) {
@@ -191,7 +194,7 @@ final class ClassicMember {
         }
     }
 
-    /** Ends the wait with this answer, and gives the member a whole session. */
+    /** Completes the pending request, and restarts the member's session. */
     void answer(GroupReply reply, GroupContext context) {
         wait = Wait.NONE;
         recordContact(context.nowMs());
@@ -205,7 +208,7 @@ final class ClassicMember {
         }
     }
 
-    /** True from the answer to its join until it asks for its assignment. */
+    /** Returns true between the member's join response and its SyncGroup request. */
     boolean owesSync() {
         return owesSync;
     }

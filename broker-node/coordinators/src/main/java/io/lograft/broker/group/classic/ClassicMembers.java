@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The members of a group in the order in which they came, their leader, and which of them holds which instance id.
+ * The members of a classic group in join order, with their leader and an index by instance id.
  *
  * <p>Owned by: the shard's loop.
  */
@@ -41,12 +41,12 @@ final class ClassicMembers {
         return byId.isEmpty();
     }
 
-    /** A view, in the order in which they came. */
+    /** Returns a view of the members in join order. */
     Collection<ClassicMember> all() {
         return Collections.unmodifiableCollection(byId.values());
     }
 
-    /** All, but for this one if there is one. */
+    /** Returns all members except the given one. */
     List<ClassicMember> othersThan(Optional<ClassicMember> one) {
         return byId.values().stream()
                 .filter(member -> one.isEmpty() || member != one.get())
@@ -67,7 +67,7 @@ final class ClassicMembers {
                 .findFirst();
     }
 
-    /** Why these ids name no member; empty if they do. */
+    /** Returns an error unless these ids identify a current member. */
     Optional<Refused> refusal(String memberId, String instanceId) {
         if (instanceId.isEmpty() ? byId.containsKey(memberId) : memberId.equals(idByInstance.get(instanceId))) {
             return Optional.empty();
@@ -84,9 +84,9 @@ final class ClassicMembers {
     }
 
     /**
-     * As {@link #refusal}, of a member that may be newer than the one that is known by its instance id. A member that
-     * takes another's place is written with the next assignment; if the coordinator changes before that, the next one
-     * has read of the former only. So the newer is not fenced but unknown, and joins again without a member id.
+     * Checks like {@link #refusal}, for a member that may be newer than the known holder of its instance id. A
+     * replacement is persisted only with the next assignment, so a new coordinator may know only the former member. The
+     * newer one is therefore reported as unknown rather than fenced, and rejoins without a member id.
      */
     Optional<Refused> refusalOfNewer(String memberId, String instanceId) {
         return refusal(memberId, instanceId)
@@ -97,7 +97,7 @@ final class ClassicMembers {
                                 "group '" + groupId + "' has no member '" + memberId + "' at its new coordinator"));
     }
 
-    /** The first one leads. */
+    /** Adds a member. The first member becomes the leader. */
     void add(ClassicMember member) {
         byId.put(member.id(), member);
         if (member.isStatic()) {
@@ -116,7 +116,7 @@ final class ClassicMembers {
         }
     }
 
-    /** Another one takes the member's place, its assignment, and its leadership. */
+    /** Replaces a member. The successor inherits its position, assignment and leadership. */
     void replace(ClassicMember former, ClassicMember successor) {
         successor.assign(former.assignment());
         boolean led = leads(former);
@@ -132,7 +132,7 @@ final class ClassicMembers {
 
     // ---- the leader
 
-    /** Empty where there is no member. */
+    /** Returns the leader's id, which is empty if the group has no members. */
     String leaderId() {
         return leaderId;
     }
@@ -141,7 +141,7 @@ final class ClassicMembers {
         return member.id().equals(leaderId);
     }
 
-    /** The leader stays, unless it is one of those that have not joined; then the first that has leads. */
+    /** Keeps the leader if it has rejoined, and otherwise elects the first member that has. */
     void electAmongJoined() {
         if (find(leaderId).filter(ClassicMember::waitsForJoin).isEmpty()) {
             leaderId = byId.values().stream()
@@ -154,7 +154,7 @@ final class ClassicMembers {
 
     // ---- common protocols
 
-    /** Names of protocols that all of them know, and the offer too. */
+    /** Returns the names of the offered protocols that all these members support. */
     static Set<String> common(Collection<ClassicMember> members, List<Protocol> offer) {
         Set<String> names = new HashSet<>();
         offer.forEach(protocol -> names.add(protocol.name()));
@@ -165,8 +165,8 @@ final class ClassicMembers {
     }
 
     /**
-     * Each votes for the first of its protocols that all know; most votes win, and where two have as many, the one that
-     * the first voter likes better.
+     * Selects the group's protocol. Each member votes for the first of its protocols that all support, and the first
+     * member's preference breaks a tie.
      */
     static String vote(List<List<Protocol>> offers) {
         Set<String> candidates = new HashSet<>();
@@ -190,7 +190,7 @@ final class ClassicMembers {
                 .orElseThrow();
     }
 
-    /** The most patient one counts. */
+    /** Returns the longest rebalance timeout of any member. */
     int rebalanceMsMax() {
         return byId.values().stream()
                 .mapToInt(member -> member.timeouts().rebalanceMs())

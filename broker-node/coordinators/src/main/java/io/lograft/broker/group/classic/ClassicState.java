@@ -1,6 +1,6 @@
 package io.lograft.broker.group.classic;
 
-/** Where a classic group stands; the words are those of the wire. */
+/** The state of a classic group, with the name that Kafka uses on the wire. */
 enum ClassicState {
     /** No members. */
     EMPTY("Empty"),

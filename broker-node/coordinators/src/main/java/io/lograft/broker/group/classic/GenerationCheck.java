@@ -6,7 +6,7 @@ import io.lograft.model.ErrorCode;
 import java.util.Optional;
 
 /**
- * Checks that a request comes from a member of the current generation.
+ * Checks that a request comes from a member of a classic group's current generation.
  *
  * <p>Owned by: the shard's loop.
  */
@@ -21,7 +21,7 @@ final class GenerationCheck {
         this.rebalance = rebalance;
     }
 
-    /** Why it may not; empty: it may. */
+    /** Returns an error unless the member belongs to the current generation. */
     Optional<Refused> refusal(MemberRef member) {
         Optional<Refused> refusal = mayBeNewer(member)
                 ? members.refusalOfNewer(member.memberId(), member.instanceId())
@@ -57,7 +57,7 @@ final class GenerationCheck {
                                 + "' was formed without member '" + absent.id() + "'"));
     }
 
-    /** The members have to join again. */
+    /** Returns the error that makes a member rejoin. */
     Refused isEnding() {
         return new Refused(
                 ErrorCode.REBALANCE_IN_PROGRESS,
@@ -65,7 +65,7 @@ final class GenerationCheck {
                         + " is ending");
     }
 
-    /** The members have joined the generation, but its leader has not assigned yet. */
+    /** Returns the error for a generation whose leader has not assigned yet. */
     Refused isBeginning() {
         return new Refused(
                 ErrorCode.REBALANCE_IN_PROGRESS,

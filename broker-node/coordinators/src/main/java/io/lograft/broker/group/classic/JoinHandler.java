@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides about a join: of a new member, of one that takes the place of a static one, and of one that joins again.
+ * Handles JoinGroup for a classic group: from a new member, a static member's replacement, or a member that rejoins.
  *
  * <p>Owned by: the shard's loop.
  */
@@ -52,7 +52,10 @@ final class JoinHandler {
         }
     }
 
-    /** A join names no generation; so any is newer than a member that this coordinator has only read of. */
+    /**
+     * Checks the ids. A join carries no generation, so it counts as newer than a member that is known only from the
+     * log.
+     */
     private Optional<Refused> refusal(MemberIdentity identity) {
         return members.findStatic(identity.instanceId())
                         .filter(holder -> !holder.hasMadeContact())

@@ -8,7 +8,7 @@ import io.lograft.model.ErrorCode;
 import java.util.Optional;
 
 /**
- * Decides about a leave: of a member that goes, or of a static one that is removed by its instance id alone.
+ * Handles LeaveGroup for a classic group, including the removal of a static member by its instance id alone.
  *
  * <p>Owned by: the shard's loop.
  */

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Moves a group from one state to the next, and from one generation to the next.
+ * The rebalance state machine of a classic group. It moves the group between these states, and starts new generations.
  *
  * <pre>
  * EMPTY       a member joins                             PREPARING   for a short while, in case more come
@@ -86,7 +86,7 @@ final class Rebalance {
 
     // ---- joining
 
-    /** A member has come, or wants another assignment; its join waits. */
+    /** Starts or advances a rebalance after a member has joined or rejoined. Its join is pending. */
     void memberJoined(GroupContext context) {
         someoneCame = true;
         if (state == ClassicState.PREPARING) {
@@ -173,13 +173,13 @@ final class Rebalance {
         }
     }
 
-    /** The present generation, as a member hears of it. */
+    /** Builds a member's join response for the current generation. */
     Joined joined(ClassicMember member) {
         List<JoinedMember> all = members.leads(member) ? members.joined(protocolName) : List.of();
         return new Joined(generationId, protocolName, members.leaderId(), member.id(), all, false);
     }
 
-    /** True where a member could take part in the present generation while it offers this. */
+    /** Returns true if the member can stay in the current generation with these protocols. */
     boolean suits(ClassicMember member, String type, List<Protocol> offer) {
         return keepsProtocol(member, type, offer)
                 && ClassicMember.metadata(offer, protocolName).equals(member.metadata(protocolName));
@@ -225,7 +225,7 @@ final class Rebalance {
                 .shrunkTo(context.settings().generationBytesMax());
     }
 
-    /** Writes a generation of the members that there are, and tells those that wait for it. */
+    /** Persists the generation, and completes the pending SyncGroup requests. */
     void assign(ClassicGeneration generation, GroupContext context) {
         context.append(List.of(new ClassicGroup(groupId, generation)));
         for (ClassicMember member : members.all()) {
@@ -235,9 +235,9 @@ final class Rebalance {
         }
     }
 
-    // ---- going
+    // ---- leaving
 
-    /** Some members are gone. */
+    /** Starts or advances a rebalance after members were removed, or marks the group as empty. */
     void membersGone(GroupContext context) {
         if (members.isEmpty()) {
             becomeEmpty(context);
@@ -278,7 +278,7 @@ final class Rebalance {
         }
     }
 
-    /** The generation is the present one. */
+    /** Installs a persisted generation as the current one. */
     void replay(ClassicGeneration generation) {
         members.replay(generation);
         generationId = generation.generationId();

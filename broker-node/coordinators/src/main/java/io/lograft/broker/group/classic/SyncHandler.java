@@ -13,7 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides about a sync: the leader's brings the assignments of all, the others' wait for it.
+ * Handles SyncGroup for a classic group. The leader's request carries all assignments, and the other members' requests
+ * wait for it.
  *
  * <p>Owned by: the shard's loop.
  */

@@ -25,11 +25,11 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Serves the members of the classic protocol in a group in which the coordinator assigns.
+ * Handles the requests of classic-protocol members in a KIP-848 consumer group, during a protocol migration.
  *
- * <p>Such a member moves only when it joins, because only then does it say which partitions it still owns. Its join is
- * answered at once, with a new member epoch as the generation and without a leader. Its sync gets the partitions that it
- * may read. Its heartbeat tells it to join again if it has partitions to give up or to take.
+ * <p>Such a member is reconciled only when it joins, because only JoinGroup reports the partitions that it still owns.
+ * The join completes at once, with a new member epoch as the generation and without a leader. SyncGroup returns the
+ * partitions that it may read. Heartbeat makes it rejoin if it has partitions to revoke or to take.
  */
 final class ClassicMemberHandler {
     private final String groupId;
@@ -185,7 +185,7 @@ final class ClassicMemberHandler {
         return GroupReply.Done.INSTANCE;
     }
 
-    /** Why these ids and this generation are not those of a classic member. */
+    /** Returns an error unless these ids and this generation identify a classic member. */
     Optional<Refused> refusal(MemberRef ref) {
         return unknown(ref)
                 .or(() -> membership

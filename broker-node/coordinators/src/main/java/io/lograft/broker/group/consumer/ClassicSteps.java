@@ -1,8 +1,9 @@
 package io.lograft.broker.group.consumer;
 
 /**
- * The requests that a classic member owes, and by when. Its heartbeats go on while its application is stuck, so they do
- * not show that it will ever give a partition up. Not durable.
+ * The deadlines by which a classic member of a KIP-848 consumer group must send its next JoinGroup and SyncGroup.
+ * Heartbeats continue while an application is stuck, so they do not prove that it will ever revoke a partition. Not
+ * durable.
  */
 final class ClassicSteps {
     private static final long NEVER = Long.MAX_VALUE;
@@ -15,7 +16,7 @@ final class ClassicSteps {
         hasMadeContact = true;
     }
 
-    /** False for a member that this group has only read of. */
+    /** Returns false if the member is known only from records, and has not contacted this group. */
     boolean hasMadeContact() {
         return hasMadeContact;
     }

@@ -27,8 +27,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A group in which the coordinator assigns. The package comment describes the protocol; this class hands requests,
- * records and time to the classes that decide.
+ * A consumer group with server-side assignment (KIP-848). It delegates requests, records and timeouts to its handlers.
+ * The package comment describes the protocol.
  *
  * <pre>
  * Empty ──a member joins──▶ Reconciling ──all reach their targets───▶ Stable
@@ -87,9 +87,8 @@ public final class ConsumerGroup implements Group {
     }
 
     /**
-     * A member whose long poll breaks off died, as a rule; a live one asks again at once. So it has only a moment left
-     * to make contact, however long its session is. A static one keeps its session, which it is there for, and a member
-     * that joins with its instance id meanwhile takes its place.
+     * Shortens the session of a member whose long poll was disconnected: it has probably died, and a live one retries
+     * at once. A static member keeps its session, but a member that joins with its instance id meanwhile replaces it.
      */
     @Override
     public void abandoned(long requestId, GroupContext context) {

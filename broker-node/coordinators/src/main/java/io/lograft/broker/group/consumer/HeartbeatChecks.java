@@ -12,7 +12,7 @@ import io.lograft.broker.group.assign.CoordinatorAssignor;
 import io.lograft.model.ErrorCode;
 import java.util.Optional;
 
-/** The checks of a heartbeat that do not depend on the member's state. */
+/** Validates the parts of a KIP-848 consumer heartbeat that do not depend on the member's state. */
 final class HeartbeatChecks {
     private static final int NAME_LENGTH_MAX = 249;
 

@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Fills in the fields that a member left out of a heartbeat: from its last one, or at a new coordinator from its
- * durable state.
+ * Fills in the fields that a KIP-848 consumer heartbeat omits as unchanged. They come from the member's last heartbeat
+ * or, at a new coordinator, from its durable state.
  */
 final class HeartbeatCompletion {
     private HeartbeatCompletion() {}
@@ -38,7 +38,7 @@ final class HeartbeatCompletion {
                 request.maxWaitMs());
     }
 
-    /** A member has given nothing up until it says so. */
+    /** Derives a heartbeat from the durable state. The member owns revoked partitions until it reports otherwise. */
     private static ConsumerHeartbeat implied(String groupId, Member member) {
         Set<PartitionId> owned = new HashSet<>(member.assigned());
         owned.addAll(member.revoking());

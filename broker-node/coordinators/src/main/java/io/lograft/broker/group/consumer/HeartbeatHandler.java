@@ -15,10 +15,14 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Decides about the one request of this protocol: joins, goes on, leaves, or leaves for a while. */
+/**
+ * Handles ConsumerGroupHeartbeat (KIP-848) in the group coordinator: a member joins, stays, leaves, or leaves
+ * temporarily.
+ */
 final class HeartbeatHandler {
     /**
-     * How long an answer waits that the same heartbeat got before, so that a member that asks in a loop does no harm.
+     * The delay before an identical heartbeat gets an identical response, which throttles a member that polls in a
+     * loop.
      */
     static final long REPEATED_WAIT_MS = 100;
 
@@ -74,7 +78,7 @@ final class HeartbeatHandler {
                                 + member.state().identity().instanceId() + "', not '" + identity.instanceId() + "'"));
     }
 
-    /** Why no member is meant by these. */
+    /** Returns an error unless these ids identify a current member. */
     Optional<Refused> refusal(String memberId, String instanceId) {
         Optional<Member> rightful =
                 instanceId.isEmpty() ? Optional.empty() : membership.members().withInstance(instanceId);
@@ -137,9 +141,10 @@ final class HeartbeatHandler {
     }
 
     /**
-     * One that left for a while, whose connection broke, or that uses the classic protocol is replaced at once. Any other may live, or may have died
-     * without a word; so it is asked, by an answer to its heartbeat if one waits, and the successor tries again until
-     * the member has sent a heartbeat, or was silent for longer than a live one would be.
+     * Returns why a static member may not be replaced now. It is replaced at once if it left temporarily, lost its
+     * connection, or uses the classic protocol. Otherwise it is probed by completing its pending heartbeat, if any. The
+     * successor retries until the member has sent a heartbeat, or has been silent for longer than a live member would
+     * be.
      */
     private Optional<Refused> refusalToReplace(Member member, ConsumerHeartbeat successor, GroupContext context) {
         MemberSession session = member.session();
@@ -178,7 +183,7 @@ final class HeartbeatHandler {
                 false);
     }
 
-    /** With the holdings and the epoch that the member had before. */
+    /** Builds the member's state from the request, keeping its earlier assignment and epoch. */
     private static ConsumerMemberState declaredState(
             ConsumerHeartbeat request, ConsumerMemberState before, GroupContext context) {
         return new ConsumerMemberState(
@@ -237,7 +242,7 @@ final class HeartbeatHandler {
         }
         Optional<HeldHeartbeat> earlier = member.session().endWait();
         member.remember(request);
-        // One that did not get the last answer, or was under way for long, only has the answer repeated.
+        // A stale epoch means a lost response or a delayed request, so the response is only repeated.
         if (request.memberEpoch() == member.state().memberEpoch()) {
             membership.update(member, declaredState(request, member, context.settings()), context);
         }

@@ -4,13 +4,13 @@ import io.lograft.model.PartitionId;
 import java.util.Set;
 
 /**
- * A heartbeat whose answer waits for something new.
+ * A consumer group heartbeat whose response is held until the member's epoch or assignment changes, or the wait ends.
  *
- * @param told the answer as it was when the wait began
+ * @param told the response as it was when the wait began
  */
 record HeldHeartbeat(long requestId, long endsAtMs, Told told) {
 
-    /** The content of an answer. */
+    /** The content of a heartbeat response. */
     record Told(int memberEpoch, Set<PartitionId> assignment) {
         static Told to(Member member) {
             return new Told(member.state().memberEpoch(), member.assigned());

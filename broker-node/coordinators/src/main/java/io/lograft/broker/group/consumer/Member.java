@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** A member: its state as the last record has it, and its session. */
+/** A member of a KIP-848 consumer group: its persisted state and its session. */
 final class Member {
     private final MemberSession session = new MemberSession();
     private final Map<PartitionId, Integer> heldSinceEpochs = new TreeMap<>();
@@ -53,8 +53,8 @@ final class Member {
     }
 
     /**
-     * The last one that this coordinator took; it may say more than the state, as one of an older epoch changes
-     * nothing.
+     * Returns the last heartbeat that this coordinator accepted. It may differ from the state, because one with an
+     * older epoch changes nothing.
      */
     Optional<ConsumerHeartbeat> lastHeartbeat() {
         return lastHeartbeat;

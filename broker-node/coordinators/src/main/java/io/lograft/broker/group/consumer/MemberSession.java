@@ -10,7 +10,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The state of a member that is not durable, and is lost when the coordinator changes. */
+/**
+ * The in-memory state of a KIP-848 consumer group member: its session and revocation deadlines, and its pending
+ * heartbeat. It is lost when the coordinator changes.
+ */
 final class MemberSession {
     private static final int CHALLENGERS_MAX = 100;
 
@@ -28,14 +31,14 @@ final class MemberSession {
     private Optional<HeldHeartbeat> wait = Optional.empty();
     private Optional<Repeatable> answered = Optional.empty();
 
-    /** A heartbeat and its answer, to notice when a member asks the same again. */
+    /** A heartbeat and its response, kept to detect an identical repeat. */
     record Repeatable(int epoch, Set<PartitionId> owned, HeldHeartbeat.Told told) {}
 
     ClassicSteps classic() {
         return classic;
     }
 
-    /** The member has sent a heartbeat. */
+    /** Restarts the session timeout after a heartbeat. */
     void restart(long nowMs, Timeouts timeouts) {
         isConnectionLost = false;
         silentFromMs = Long.MAX_VALUE;
@@ -58,10 +61,9 @@ final class MemberSession {
     }
 
     /**
-     * Another member wants its instance id. Whether this one lives only it can show: until then, it has as long as
-     * this.
+     * Records that another member claims this instance id. This member must prove by {@code untilMs} that it is alive.
      *
-     * @return true where this member has sent a heartbeat since the challenger first came, so that both live
+     * @return true if this member has sent a heartbeat since the challenger's first attempt, so that both are alive
      */
     boolean isChallenged(String challengerId, long untilMs) {
         Long before = challengers.get(challengerId);
@@ -112,14 +114,14 @@ final class MemberSession {
         wait = Optional.of(begun);
     }
 
-    /** None waits any more; the caller answers. */
+    /** Removes and returns the pending heartbeat. The caller must respond to it. */
     Optional<HeldHeartbeat> endWait() {
         Optional<HeldHeartbeat> ended = wait;
         wait = Optional.empty();
         return ended;
     }
 
-    /** True where this was answered the same way the last time. */
+    /** Returns true if this exchange equals the previous one. */
     boolean isRepeated(Repeatable exchange) {
         return answered.filter(exchange::equals).isPresent();
     }

@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The members of a group, and which of them holds a partition. Changed by records only. */
+/**
+ * The members of a KIP-848 consumer group, indexed by id, instance id and held partition. Only replayed records change
+ * it.
+ */
 final class Members {
     private final SortedMap<String, Member> byId = new TreeMap<>();
     private final Map<String, String> idsByInstance = new HashMap<>();
@@ -48,14 +51,17 @@ final class Members {
         member.revoking().forEach(partition -> holders.put(partition, member.id()));
     }
 
-    /** In a log that was compacted, a record may name a holder before the one that frees the partition was read. */
+    /**
+     * Rebuilds the indexes after loading. In a compacted log, a record may name a partition's holder before the record
+     * that frees the partition.
+     */
     void loaded() {
         holders.clear();
         idsByInstance.clear();
         byId.values().forEach(this::remember);
     }
 
-    /** By id; a copy, so that members may go meanwhile. */
+    /** Returns a copy, ordered by id, so that members can be removed during iteration. */
     List<Member> all() {
         return new ArrayList<>(byId.values());
     }

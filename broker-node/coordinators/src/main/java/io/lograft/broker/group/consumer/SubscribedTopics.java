@@ -14,10 +14,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The subscriptions of all members, resolved against the existing topics.
+ * The subscriptions of a consumer group's members, resolved against the existing topics.
  *
- * @param topics that each member reads, by member id
- * @param partitionCounts of all these
+ * @param topics the subscribed topics, by member id
+ * @param partitionCounts for every subscribed topic
  */
 record SubscribedTopics(SortedMap<String, SortedSet<TopicId>> topics, SortedMap<TopicId, Integer> partitionCounts) {
     static final SubscribedTopics NONE = new SubscribedTopics(new TreeMap<>(), new TreeMap<>());

@@ -17,8 +17,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The partitions that each member shall have in the end. No two members have the same partition. It is computed from
- * the members' current holdings, so that another coordinator comes to a target that moves as little. Immutable.
+ * The target assignment of a KIP-848 consumer group: the partitions that each member should eventually own, without
+ * overlap. It is computed from the current assignments, so a new coordinator also reaches a target with few moves.
+ * Immutable.
  */
 final class TargetAssignment {
     static final TargetAssignment NONE =
@@ -55,7 +56,7 @@ final class TargetAssignment {
                 interest, assignor, assignor.assign(new AssignorInput(inputs, interest.partitionCounts())));
     }
 
-    /** The first of all where several are wanted by equally many. Classic members have no say. */
+    /** Returns the assignor that most members prefer, or the earliest listed on a tie. Classic members do not vote. */
     private static CoordinatorAssignor wantedByMost(Collection<ConsumerMemberState> members) {
         return CoordinatorAssignor.ALL.stream()
                 .max(Comparator.comparingLong((CoordinatorAssignor assignor) -> members.stream()
@@ -69,7 +70,7 @@ final class TargetAssignment {
                 .orElseThrow();
     }
 
-    /** A static member goes on under another id. */
+    /** Returns a copy in which a static member has its new member id. */
     TargetAssignment renamed(String formerId, String memberId) {
         SortedMap<String, SortedSet<TopicId>> topics = new TreeMap<>(interest.topics());
         topics.put(memberId, topics.remove(formerId));
@@ -78,7 +79,7 @@ final class TargetAssignment {
         return new TargetAssignment(new SubscribedTopics(topics, interest.partitionCounts()), assignor, renamed);
     }
 
-    /** The topics are others now, for these members. */
+    /** Returns true if the members' subscribed topics or their partition counts have changed. */
     boolean isOutdated(Collection<ConsumerMemberState> members, TopicCatalog catalog) {
         return !interest.equals(SubscribedTopics.of(members, catalog));
     }

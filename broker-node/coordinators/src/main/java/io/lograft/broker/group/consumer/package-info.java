@@ -1,20 +1,20 @@
 /**
- * Groups in which the coordinator assigns, in the manner of Kafka's KIP-848. {@link
- * io.lograft.broker.group.consumer.ConsumerGroup} is the entry.
+ * Consumer groups with server-side assignment, as in KIP-848. The entry class is
+ * {@link io.lograft.broker.group.consumer.ConsumerGroup}.
  *
- * <p>Every member has a target, which is computed and not durable, and holdings, which are. A member moves towards its
- * target one step at a time: first it is told to give up the partitions that go to others, and a partition is given to
- * it only when no other member holds it. Members that a change does not affect are not told of it.
+ * <p>Current assignments are persisted. Target assignments are recomputed. A member converges on its target in steps:
+ * it first revokes the partitions that go to others, and it gets a partition only when no other member holds it.
+ * Unaffected members are not notified.
  *
- * <p>Epochs: the group's rises with every change of members, subscriptions or topics, and whenever it has to be above a
- * member's. A member's is the group's at the time when it last got partitions or had given up all that it was told to;
- * so everything that it gets comes with a higher epoch than it knew before. So a heartbeat with its present epoch may
- * be believed when it leaves a partition out: it was sent after the member had learnt of the partition. An older one,
- * which may have been under way for long, changes nothing; nor does a commit with an epoch from before the member got
- * the partition.
+ * <p>The group epoch rises with every change of members, subscriptions or topics, and whenever it must exceed a
+ * member's epoch. A member's epoch is the group epoch at which it last gained partitions or finished revoking, so every
+ * new partition comes with a higher epoch. A heartbeat with the current epoch was therefore sent after the member
+ * learned of all its partitions, and can be trusted when it omits one. A heartbeat with an older epoch changes nothing,
+ * nor does a commit with an epoch from before the member got the partition.
  *
- * <p>While a group changes its protocol it also has members of the classic one, which {@link
- * io.lograft.broker.group.consumer.ClassicMemberHandler} serves. They have targets, holdings and epochs like all others.
+ * <p>During a protocol migration the group also has classic members, which
+ * {@link io.lograft.broker.group.consumer.ClassicMemberHandler} serves. They have assignments and epochs like all
+ * others.
  *
  * <p>Pure. Uses the group package, its assignors, the model, and RE2 for patterns. Owned by: the shard's loop.
  */

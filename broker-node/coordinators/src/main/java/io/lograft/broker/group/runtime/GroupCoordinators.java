@@ -25,7 +25,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** All group coordinators of this broker. Safe for use by several threads. */
+/** Runs the group coordinator shards of this broker, and routes requests and metadata changes to them. Thread-safe. */
 public final class GroupCoordinators implements PartitionRegistry.Watcher {
     private final CoordinatorRuntime<GroupCore, GroupRequest, GroupReply> runtime;
     private final Supplier<ClusterImage> image;
@@ -35,10 +35,10 @@ public final class GroupCoordinators implements PartitionRegistry.Watcher {
     private volatile PendingResolver resolver = PendingResolver.NONE;
 
     /**
-     * Coordinates on these loops; {@code image} tells the newest metadata here.
+     * Creates the runtime on these loops; {@code image} supplies this broker's latest metadata.
      *
-     * @param isClockSound false while nothing may be forgotten for its age
-     * @param mayRead true for the reader of a pattern and a topic that it may match
+     * @param isClockSound false while the wall clock is unreliable, so that nothing may expire
+     * @param mayRead tests whether a principal's pattern subscription may match a topic
      */
     public GroupCoordinators(
             EventLoopGroup loops,
@@ -91,7 +91,7 @@ public final class GroupCoordinators implements PartitionRegistry.Watcher {
         runtime.removed(partition);
     }
 
-    /** The metadata changed: groups hear of topics and partitions that came or went. Metadata loop. */
+    /** Notifies the groups of topics and partitions that were added or removed. Runs on the metadata loop. */
     public void imageChanged(ClusterImage before, ClusterImage now, Optional<List<MetadataRecord>> records) {
         if (records.isEmpty() || CoordinatorRuntime.concernsTopics(before, now, records.get())) {
             TopicCatalog catalog = new ImageCatalog(now, image, mayRead);
@@ -122,12 +122,12 @@ public final class GroupCoordinators implements PartitionRegistry.Watcher {
                         .toList());
     }
 
-    /** For backups: the consumer groups of each shard that is active here. */
+    /** Returns the group offsets of each active shard, for backups. */
     public CompletableFuture<List<CoordinatorRuntime.Snapshot<GroupStanding>>> snapshots() {
         return runtime.snapshots(GroupCore::standingsToSave);
     }
 
-    /** For metrics: the groups of a shard that is loading or busy are left out. */
+    /** Returns the group offsets for metrics. Skips shards that are loading or busy. */
     public CompletableFuture<List<GroupStanding>> standings(long withinMs) {
         return runtime.sample(GroupCore::standings, withinMs);
     }

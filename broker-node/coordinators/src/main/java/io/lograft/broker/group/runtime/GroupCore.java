@@ -23,7 +23,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** A {@link GroupShard} with its codec, as the coordinator runtime drives it. Owned by: its group loop. */
+/**
+ * Adapts the pure {@link GroupShard} to the coordinator runtime: encodes its records, carries out its effects, and
+ * enforces the groups' memory budget. Owned by: its group loop.
+ */
 public final class GroupCore implements ShardCore<GroupRequest, GroupReply> {
     /** How the runtime routes and refuses the requests of groups. */
     public static final CoordinatorKind<GroupRequest, GroupReply> KIND = new CoordinatorKind<>() {
@@ -105,7 +108,7 @@ public final class GroupCore implements ShardCore<GroupRequest, GroupReply> {
         decide(turn, (now, effects) -> shard.abandoned(request.groupId(), requestId, now, effects));
     }
 
-    /** Topics or partitions came or went. */
+    /** Notifies the shard that topics or partitions were added or removed. */
     public void topicsChanged(TopicCatalog topics, ShardTurn<GroupReply> turn) {
         decide(turn, (now, effects) -> shard.topicsChanged(topics, now, effects));
     }

@@ -35,7 +35,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** The records of {@code __consumer_offsets} as keys and values; see {@code group_log.proto}. */
+/** Encodes and decodes the keys and values of {@code __consumer_offsets}; see {@code group_log.proto}. */
 public final class GroupRecordCodec {
     private GroupRecordCodec() {}
 

@@ -16,8 +16,8 @@ import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
 /**
- * The topics of an image, as groups see them. Immutable, but for the leader epochs, and the list of names, which is made
- * when it is needed.
+ * Implements the group coordinator's {@code TopicCatalog} on a metadata image. Immutable, except that leader epochs are
+ * current and the list of names is built lazily.
  */
 final class ImageCatalog implements TopicCatalog {
     private final ClusterImage image;

@@ -12,7 +12,10 @@ import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Finds the coordinators of groups, and asks those that are here. Safe for use by several threads. */
+/**
+ * The entry point to the group coordinator for all client protocols. It finds a group's coordinator, and passes
+ * requests to the local shards. Thread-safe.
+ */
 public final class GroupCoordination {
     private final GroupCoordinators coordinators;
     private final CoordinatorTopic topic;
@@ -28,7 +31,7 @@ public final class GroupCoordination {
         return coordinators.settings();
     }
 
-    /** Finds the coordinator of a group, which may be a new one; never exceptionally. */
+    /** Finds the coordinator of a group, which need not exist yet. Never completes exceptionally. */
     public CompletableFuture<Destination> find(String groupId) {
         if (groupId.isEmpty()) {
             return CompletableFuture.completedFuture(
@@ -38,9 +41,9 @@ public final class GroupCoordination {
     }
 
     /**
-     * Decides about a request of a group that is coordinated here, or refuses it.
+     * Handles a request for a group that this broker coordinates, or refuses it.
      *
-     * @param gone completes when the connection by which the request came is gone
+     * @param gone completes when the request's connection closes
      */
     public CompletableFuture<GroupReply> handle(GroupRequest request, CompletableFuture<Void> gone) {
         return coordinators.handle(request, gone);
@@ -56,14 +59,14 @@ public final class GroupCoordination {
         return coordinators.handle(marker, new CompletableFuture<>());
     }
 
-    /** All groups that are coordinated here; fails where not all can be told now. */
+    /** Lists all groups that this broker coordinates. Fails rather than return an incomplete list. */
     public CompletableFuture<List<GroupOverview>> list() {
         return coordinators.list();
     }
 
     /**
-     * The committed offsets of a group. After a barrier: a deposed coordinator that does not know it yet would show
-     * outdated offsets.
+     * Fetches a group's committed offsets. Confirms the leadership first, because a deposed coordinator would return
+     * stale offsets.
      */
     public CompletableFuture<GroupReply> fetchOffsets(GroupRequest.FetchOffsets request, CompletableFuture<Void> gone) {
         return afterBarrier(request, gone);

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Spreads partitions and members evenly over each other. Every partition gets a member, and every member a partition.
- * The result depends only on the input, so the next coordinator finds the same without a record.
+ * Assigns partitions evenly to the members of a share group. Every partition gets a member, and every member a
+ * partition. It is deterministic, so a new coordinator computes the same assignment without a record.
  */
 final class ShareAssignor {
     private ShareAssignor() {}

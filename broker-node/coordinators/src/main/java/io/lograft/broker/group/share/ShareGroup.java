@@ -37,8 +37,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The members of a queue. The group epoch rises with each change of members, subscriptions or their topics, and a
- * member has the group's epoch from its next heartbeat on. The group stays until it is deleted.
+ * A share group (KIP-932) in the group coordinator: the workers of a queue. The group epoch rises with each change of
+ * members, subscriptions or their topics, and a member gets it with its next heartbeat. The group exists until it is
+ * deleted.
  *
  * <p>Owned by: the shard's loop.
  */

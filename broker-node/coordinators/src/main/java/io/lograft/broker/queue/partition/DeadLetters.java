@@ -19,8 +19,9 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
- * Takes dead records through three steps: they are stored as dying with a sequence, written to their topic in the order
- * of the sequences, and stored as done. A crash at any step repeats a write that the topic recognises.
+ * Tracks a queue partition's failed records until they are in the dead-letter topic. Each is persisted as dying with a
+ * producer sequence, written in sequence order, and then persisted as done. After a crash at any step, the topic
+ * deduplicates the repeated write.
  */
 final class DeadLetters {
     private static final int LETTERS_BYTES_MAX = 256 << 10;
@@ -30,16 +31,19 @@ final class DeadLetters {
     private final UnstoredChanges changes;
     private final Supplier<QueuePolicy> policy;
 
-    /** By the number of a change, the last sequence that it gave out. */
+    /** The last sequence assigned in each unpersisted change, by change number. */
     private final NavigableMap<Long, Long> unstored = new TreeMap<>();
 
     long lastSequence;
     private long lastStoredSequence;
 
-    /** Of their topic, or -1. Only the partition that has a letter recognises its duplicate, so the choice is stored. */
+    /**
+     * The target partition of the dead-letter topic, or -1. It is persisted, because only that partition can detect
+     * duplicates.
+     */
     int partition;
 
-    /** The letters up to this one may be in that partition, also from a former leader. */
+    /** Dead letters up to this sequence may be in the target partition already, also from a former leader. */
     private long lastSentSequence;
 
     /** The numbers of the changes that chose the partition, and that finished the last dead record. */
@@ -47,7 +51,10 @@ final class DeadLetters {
 
     private long buriedChange;
 
-    /** Records whose letters were too large, and the part of them that is not to be tried now. Not stored. */
+    /**
+     * Records whose dead letters were too large. The next field holds those that are not to be retried now. Not
+     * persisted.
+     */
     private final Set<OpenRecord> oversized = new HashSet<>();
 
     private final Set<OpenRecord> resting = new HashSet<>();
@@ -71,7 +78,9 @@ final class DeadLetters {
         this.partition = head.letterPartition();
     }
 
-    /** For a record without a lease. */
+    /**
+     * Starts dead-lettering a record that is not leased. Without a dead-letter topic the record is finished at once.
+     */
     void kill(OpenRecord record) {
         if (policy.get().deadLetterTopic().isEmpty()) {
             bury(record);
@@ -196,7 +205,7 @@ final class DeadLetters {
         List.copyOf(unfinished.dyingUpTo(lastWritten)).forEach(this::bury);
     }
 
-    /** Gives a new sequence to a letter whose own the topic has passed without it. */
+    /** Assigns a new sequence to a dead letter whose sequence the topic has skipped. */
     void renumber(long sequence) {
         OpenRecord record = unfinished.dyingWith(sequence);
         if (record != null) {

@@ -1,9 +1,9 @@
 package io.lograft.broker.queue.partition;
 
 /**
- * Gives up the unfinished records that retention is about to delete, and counts those that the log start has passed.
- * A leased one is left to its worker, who has its bytes,
- * and is counted only if it comes back.
+ * Handles topic retention for a queue partition: dead-letters unfinished records that are about to be deleted, and
+ * counts those below the log start as expired. A leased record is left to its worker, and is counted only if it comes
+ * back.
  */
 final class Expiry {
     /** Each dying record is stored with its reason, so only this many die at a time. */
@@ -41,7 +41,7 @@ final class Expiry {
         return count;
     }
 
-    /** Returns false if it has to go on after the next write. */
+    /** Expires the records below the log start. Returns false if it must continue after the next write. */
     boolean advanceToStartOf(QueueLog log) {
         long logStartOffset = log.startOffset();
         if (logStartOffset <= doneBelow) {

@@ -14,7 +14,9 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Tells operators how a partition stands, and which records hold others up. Visits all open records. */
+/**
+ * Computes a queue partition's status for operators, and lists the records that block others. Visits all open records.
+ */
 final class Explanation {
     private static final int HOLDUPS_MAX = 20;
 

@@ -4,8 +4,9 @@ import io.lograft.broker.queue.LeaseHolder;
 import java.util.PriorityQueue;
 
 /**
- * The unfinished records of one key. A few of them are open. If the key is <i>behind</i>, the others are only counted,
- * and stay in the log until a refill opens them.
+ * The unfinished records of one key, also called its lane, in a queue with per-key ordering. A few are open, which
+ * means tracked in memory. If there are more, the key is <i>behind</i>: the rest are only counted, until a refill
+ * rereads the log and opens them.
  */
 final class KeyLane {
     static final long NOT_BEHIND = Long.MAX_VALUE;
@@ -15,7 +16,7 @@ final class KeyLane {
     /** Its open records that are neither leased nor delayed. */
     final PriorityQueue<OpenRecord> pending = new PriorityQueue<>(1, OpenRecord.BY_OFFSET);
 
-    /** The one that is READY, or null. */
+    /** The key's READY record, or null. */
     OpenRecord offered;
 
     int leasedCount;
@@ -26,16 +27,19 @@ final class KeyLane {
     /** The key is not free before the change with this number is stored. */
     long heldUntilChange;
 
-    /** No record that was passed over lies below this offset. It is stored, and differs from key to key. */
+    /** A lower bound for the key's records that were left in the log. It is persisted, and differs from key to key. */
     long behindFrom = NOT_BEHIND;
 
-    /** The same, as far as refills have searched. Many keys may share it, so it would not fit into a page. */
+    /**
+     * The offset at which the next refill resumes. Not persisted, because many keys may share it and would not fit into
+     * one page.
+     */
     long searchFrom = NOT_BEHIND;
 
-    /** Too high if compaction or retention has removed some of them. */
+    /** The number of records left in the log. Too high if compaction or retention has removed some. */
     long behindCount;
 
-    /** True if retention may have deleted records that were passed over. */
+    /** True if retention may have deleted records that were left in the log. */
     boolean isCut;
 
     /** During a refill: the first record that found no room, and the last one that was opened; else -1. */

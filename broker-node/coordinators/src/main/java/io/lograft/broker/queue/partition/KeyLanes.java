@@ -14,8 +14,8 @@ import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 
 /**
- * Keeps the order of keys. Of each key at most one record is READY: the lowest, and only while no record of the key is
- * leased and its last acknowledgement is stored.
+ * Enforces per-key ordering in a queue partition. At most one record of a key is READY: the lowest, and only while none
+ * of the key's records is leased and its last acknowledgement is persisted.
  */
 final class KeyLanes {
     /** How many records of a key are open at most, delayed ones aside. */
@@ -43,7 +43,7 @@ final class KeyLanes {
         return new TreeSet<>(Comparator.comparingLong(offset).thenComparingLong(lane -> lane.keyHash));
     }
 
-    /** Null if the key has no unfinished record. */
+    /** Returns the key's backlog, or null if it has no unfinished record. */
     KeyLane find(long keyHash) {
         return lanes.get(keyHash);
     }
@@ -101,7 +101,10 @@ final class KeyLanes {
         changes.scanned(lane.behindFrom);
     }
 
-    /** Moves a key's place in the log; {@link KeyLane#NOT_BEHIND} for both offsets ends its being behind. */
+    /**
+     * Sets where the key's unopened records begin. Pass {@link KeyLane#NOT_BEHIND} for both offsets when it has caught
+     * up.
+     */
     void place(KeyLane lane, long behindFrom, long searchFrom) {
         if (lane.behindFrom != behindFrom) {
             if (byBehindFrom.remove(lane)) {
@@ -127,7 +130,7 @@ final class KeyLanes {
         return hungry.isEmpty() ? null : hungry.getFirst();
     }
 
-    /** The key wants no refill before its records move again. */
+    /** Takes the key off the refill list until its records advance again. */
     void sate(KeyLane lane) {
         hungry.remove(lane);
     }

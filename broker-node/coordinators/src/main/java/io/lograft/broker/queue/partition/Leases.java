@@ -9,7 +9,10 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Who holds which records, and until when. The records that were acquired or renewed together share one lease. */
+/**
+ * Tracks which worker has leased which records of a queue partition, and until when. Records that were acquired or
+ * renewed together share one lease.
+ */
 final class Leases {
     private final NavigableSet<Lease> byEnd = new TreeSet<>(
             Comparator.<Lease>comparingLong(lease -> lease.endMs).thenComparingLong(lease -> lease.number));
@@ -21,7 +24,7 @@ final class Leases {
         final long endMs;
         private final long number;
 
-        /** Also those that have left this lease. */
+        /** All records ever added, including those that have left this lease. */
         private final List<OpenRecord> records = new ArrayList<>();
 
         private int heldCount;
@@ -65,7 +68,7 @@ final class Leases {
         record.lease = null;
     }
 
-    /** Long.MAX_VALUE if nothing is leased. */
+    /** Returns when the next lease expires, or Long.MAX_VALUE if nothing is leased. */
     long nextEndMs() {
         return byEnd.isEmpty() ? Long.MAX_VALUE : byEnd.first().endMs;
     }

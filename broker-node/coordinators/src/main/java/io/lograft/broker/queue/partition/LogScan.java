@@ -5,8 +5,9 @@ import io.lograft.broker.queue.QueueBatch;
 import io.lograft.broker.queue.ScanRules;
 
 /**
- * Opens the records of the log. The scan reads each batch once, in order. A refill reads again for the keys that are
- * behind. Each call does a bounded amount of work.
+ * Reads a queue partition's log, and starts tracking ("opens") its records for delivery. The scan reads each batch
+ * once, in order. A refill rereads the log for keys whose backlog was not kept in memory. Each call does a bounded
+ * amount of work.
  */
 final class LogScan {
     /** Records and batches that one call looks at, apart from the rest of the last batch. */
@@ -26,7 +27,7 @@ final class LogScan {
     ScanRules rules;
     int openMax;
 
-    /** Scanned records whose delay is no time. Not stored. */
+    /** The number of scanned records whose delivery time could not be parsed. Not persisted. */
     long unreadableDelays;
 
     /** Open records from here on may lack the hash of their key. */

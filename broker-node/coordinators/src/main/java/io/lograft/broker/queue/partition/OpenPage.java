@@ -1,6 +1,9 @@
 package io.lograft.broker.queue.partition;
 
-/** The open records among 256 consecutive offsets. A page is also the unit in which they are stored. */
+/**
+ * Holds a queue's open (unfinished) records among 256 consecutive offsets. A page is also the unit in which they are
+ * persisted.
+ */
 final class OpenPage {
     static final int OFFSETS = 256;
     static final int WORDS = OFFSETS / Long.SIZE;

@@ -4,9 +4,7 @@ import io.lograft.broker.invariant.Check;
 import io.lograft.broker.queue.Company;
 import java.util.Comparator;
 
-/**
- * A record that was scanned and is not finished. Its payload stays in the log.
- */
+/** The delivery state of a queue's record that has been scanned and is not finished. Its payload stays in the log. */
 final class OpenRecord {
     static final Comparator<OpenRecord> BY_OFFSET = (one, other) -> Long.compare(one.offset, other.offset);
 
@@ -44,13 +42,13 @@ final class OpenRecord {
 
     private State state = State.DONE;
 
-    /** Those that have failed. */
+    /** The number of failed attempts. */
     short attempts;
 
     /** How many records were leased together with it for its last failed attempt; 0 if unknown. Not stored. */
     short groupSize;
 
-    /** True if its last delivery ended without a word from its worker. Not stored. */
+    /** True if its last delivery ended without a settlement. Not persisted. */
     boolean wasAbandoned;
 
     /** True if its last delivery was to a worker that asked as {@link Company#SHARED}. Not stored. */
@@ -59,7 +57,7 @@ final class OpenRecord {
     /** Since the Unix epoch, or 0. Must not change while the record is in the {@link Timetable}. */
     long dueMs;
 
-    /** Of its dead letter, or 0. */
+    /** The sequence of its dead letter, or 0. */
     long sequence;
 
     String reason = "";

@@ -8,7 +8,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** The open records of a partition, by offset, with an index of the ready ones and a count for each state. */
+/**
+ * Indexes a queue partition's open (unfinished) records by offset. It also indexes the ready ones, and counts each
+ * state.
+ */
 final class OpenRecords implements RecordIndex {
     private final NavigableMap<Long, OpenPage> pages = new TreeMap<>();
     private final NavigableMap<Long, OpenPage> readyPages = new TreeMap<>();

@@ -6,7 +6,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
 
-/** The bytes of a page: its open records, and the keys that are behind from one of its offsets on. Leases are left out. */
+/**
+ * Encodes and decodes one page of a queue partition's persisted state: its open records, and the keys whose unopened
+ * backlog starts in the page. Leases are not persisted.
+ */
 final class PageCodec {
     static final byte VERSION = 1;
     private static final byte[] FINISHED = {};
@@ -19,7 +22,7 @@ final class PageCodec {
 
     private PageCodec() {}
 
-    /** Has no bytes if nothing in the page is unfinished. */
+    /** Encodes a page. The result is empty if nothing in it is unfinished. */
     static byte[] encode(long number, Unfinished unfinished) {
         OpenPage page = unfinished.records().page(number);
         Collection<KeyLane> behind = unfinished.lanes().behindIn(number);

@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * Chooses the records of one {@link Grant}, lowest offset first.
+ * Selects the records that a queue partition leases to a worker in one {@link Grant}, lowest offset first.
  *
- * <p>A record that kills its workers fails its neighbours too. So from half of their attempts on, records go in groups
- * that halve with each attempt, and for the last attempt alone. A worker that runs the records of several grants at once
- * must also be idle for that attempt, if the attempt before it was lost with its worker. See {@link Company}.
+ * <p>A record that crashes its worker also fails the records leased with it. So once half of the attempts are used, the
+ * group size halves with each attempt, and the last attempt is delivered alone. If the previous attempt was lost with
+ * its worker, a worker that runs several grants at once must also be idle. See {@link Company}.
  */
 final class Picking {
     private final QueueLog log;

@@ -5,7 +5,8 @@ import io.lograft.model.Isolation;
 import java.nio.ByteBuffer;
 
 /**
- * The stored state of a queue's partition, apart from its pages.
+ * The header of a queue partition's persisted state: its scan position, settings and counters. The unfinished records
+ * are stored in pages.
  *
  * @param next how far the log was scanned
  * @param lastEpoch the leader epoch of the last batch that was scanned, or -1
@@ -26,7 +27,7 @@ public record QueueHead(
     private static final int COMMITTED = 4;
     private static final int ANY_TIME = 8;
 
-    /** The head of a queue that begins at this offset. */
+    /** Returns the header of a queue that begins at this offset. */
     public static QueueHead at(long offset, int lastEpoch, ScanRules rules) {
         return new QueueHead(offset, lastEpoch, rules, 0, 0, 0, -1);
     }

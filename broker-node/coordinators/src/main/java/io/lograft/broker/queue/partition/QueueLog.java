@@ -5,10 +5,10 @@ import io.lograft.model.Isolation;
 import io.lograft.model.OffsetGaps;
 import java.util.Optional;
 
-/** The port by which a {@link QueuePartition} reads its partition. No call waits. */
+/** The non-blocking interface through which a {@link QueuePartition} reads its partition's log. */
 public interface QueueLog {
 
-    /** Sets the level for all further calls. */
+    /** Sets the isolation level for all further calls. */
     void isolate(Isolation isolation);
 
     long startOffset();

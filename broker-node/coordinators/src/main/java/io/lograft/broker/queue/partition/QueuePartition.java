@@ -33,10 +33,12 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * One partition of one queue, at its leader: decides which worker gets which record, and what is stored.
+ * The state machine of one queue partition at its leader, like Kafka's {@code SharePartition}. It decides which worker
+ * gets which record, and what is persisted.
  *
- * <p>Its shell calls {@link #tick} before anything else that happens at a new time. Afterwards it takes a {@link
- * #beginWrite write} if one is due, and the {@link #nextDeadLetters dead letters}. Pure, and owned by one thread.
+ * <p>Its shell calls {@link #tick} before anything else that happens at a new time. Afterwards it takes a
+ * {@link #beginWrite write} if one is due, and the {@link #nextDeadLetters dead letters}. Pure, and owned by one
+ * thread.
  */
 public final class QueuePartition {
     private static final int WRITE_BYTES = 1 << 20;
@@ -66,7 +68,7 @@ public final class QueuePartition {
 
     private int writingCount;
 
-    /** Takes up stored state. Throws as {@link QueueHead#decode} does. */
+    /** Loads persisted state. Throws as {@link QueueHead#decode} does. */
     public QueuePartition(QueueLog log, QueuePolicy policy, QueueHead head, SortedMap<Long, ByteBuffer> pages) {
         this.log = log;
         unfinished = new Unfinished(changes, head.deadCount(), head.expiredCount());
@@ -192,7 +194,7 @@ public final class QueuePartition {
         return true;
     }
 
-    /** Applies a worker's settlements. The answer must wait for {@link #awaitedChange}. */
+    /** Applies a worker's settlements. The response must wait for {@link #awaitedChange}. */
     public Settled settle(LeaseHolder holder, List<Settlement> settlements, QueueTime time) {
         int before = leasedCount();
         Settled settled = settling.settle(holder, settlements, time);
@@ -257,7 +259,7 @@ public final class QueuePartition {
         return changes.isStored(change);
     }
 
-    /** True if an answer, a key or the scan waits for a write. */
+    /** Returns true if a response, a key or the scan waits for a write. */
     public boolean isWriteUrgent() {
         return changes.isUrgent();
     }
@@ -290,7 +292,10 @@ public final class QueuePartition {
         deadLetters.noteStored();
     }
 
-    /** The letters to write next, in one batch. They are returned again until they are {@link #deadLettersWritten}. */
+    /**
+     * Returns the next batch of dead letters to write. They are returned again until they are
+     * {@link #deadLettersWritten}.
+     */
     public List<DeadLetter> nextDeadLetters(int countMax) {
         return deadLetters.next(countMax);
     }
@@ -307,7 +312,7 @@ public final class QueuePartition {
         deadLetters.written(lastSequence);
     }
 
-    /** The topic has later sequences, but not this one. */
+    /** Renumbers a dead letter because the topic has later sequences, but not this one. */
     public void deadLetterSkipped(long sequence) {
         deadLetters.renumber(sequence);
     }
@@ -332,19 +337,19 @@ public final class QueuePartition {
                 : 0;
     }
 
-    /** Every record below is finished. */
+    /** Returns the offset below which every record is finished. */
     public long startOffset() {
         return explanation.startOffset();
     }
 
-    /** Takes up {@link StateWrite#redriven} of the stored state. */
+    /** Loads the persisted {@link StateWrite#redriven} progress. */
     public void loadRedriven(Map<PartitionId, LetterProgress> stored) {
         redriven.load(stored);
     }
 
     /**
-     * Offers the records of dead letters again, with no attempt counted. The answer must wait for {@link
-     * #awaitedChange}. It is empty, and nothing has changed, if a record cannot be read or opened yet.
+     * Offers the records of dead letters again, with no attempt counted. The response must wait for
+     * {@link #awaitedChange}. Returns empty, and changes nothing, if a record cannot be read or opened yet.
      *
      * @param letters in their order in the partition {@code from}, with none of this partition left out
      */
@@ -354,23 +359,32 @@ public final class QueuePartition {
         return redriven.take(from, letters, origin, time.wallMs());
     }
 
-    /** False if the partition would have to remember more than {@link LetterProgress#CHOSEN_MAX} letters. */
+    /**
+     * Returns false if the partition would have to track more than {@link LetterProgress#CHOSEN_MAX} individually
+     * redriven dead letters.
+     */
     public boolean canRemember(ChosenLetters chosen) {
         return redriven.canRemember(chosen);
     }
 
-    /** As {@link #redrive}, but the letters before and between these stay for later. Ask {@link #canRemember} first. */
+    /**
+     * Redrives only the selected dead letters. Unlike {@link #redrive}, it leaves those before and between them for
+     * later. Call {@link #canRemember} first.
+     */
     public Optional<LettersTaken> redriveChosen(ChosenLetters chosen, DeadRecord.Origin origin, QueueTime time) {
         supply(1, time.wallMs());
         return redriven.take(chosen, origin, time.wallMs());
     }
 
-    /** Open records and keys that are behind. */
+    /** Returns the number of open records plus the number of keys that are behind. */
     public int openCount() {
         return unfinished.size();
     }
 
-    /** {@code outerObstacle} is what the shell knows to be in the way, or empty. */
+    /**
+     * Returns the partition's status. {@code outerObstacle} is the shell's reason why the partition is blocked, or
+     * empty.
+     */
     public QueueStatus status(String outerObstacle, QueueTime time) {
         // Markers and empty batches at the scan's place are no lag.
         supply(1, time.wallMs());
@@ -393,7 +407,7 @@ public final class QueuePartition {
                 : "the new order, delay or isolation applies once no key is behind";
     }
 
-    /** Answers the commands that work on this state; the others only get the status. */
+    /** Runs an explain, retry or redrive command. Other commands only return the status. */
     public QueueReport run(QueueCommand command, String outerObstacle, QueueTime time) {
         Optional<ByteBuffer> key = switch (command) {
             case QueueCommand.Explain explain -> explain.key();

@@ -2,17 +2,17 @@ package io.lograft.broker.queue.partition;
 
 import java.util.function.Consumer;
 
-/** Finds the open records of a partition, for those who may not change their states. */
+/** A read-only view for finding a queue partition's open (unfinished) records. */
 sealed interface RecordIndex permits OpenRecords {
     int count(OpenRecord.State state);
 
-    /** Null if the page has no open record. */
+    /** Returns the page, or null if it has no open record. */
     OpenPage page(long number);
 
     /** The first open record at the offset or later, or null. */
     OpenRecord from(long offset);
 
-    /** The same among the ready records. */
+    /** Returns the first ready record at or after the offset, or null. */
     OpenRecord readyFrom(long offset);
 
     boolean isOpen(long offset);

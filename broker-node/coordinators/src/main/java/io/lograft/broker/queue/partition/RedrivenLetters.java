@@ -14,17 +14,17 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Takes each dead letter once, however often a redrive brings it. Which letters were taken is stored in the same
- * write as the records that were opened, so no crash comes between the two.
+ * Ensures that a queue partition redrives each dead letter only once, even if a redrive is retried. The progress is
+ * persisted in the same write as the reopened records, so a crash cannot separate them.
  */
 final class RedrivenLetters {
-    /** A partition's letters go to one partition at a time, so older places are of former dead-letter topics. */
+    /** Dead letters go to one partition at a time, so older positions belong to former dead-letter topics. */
     private static final int PLACES_MAX = 16;
 
     private final Unfinished unfinished;
     private final Reopening reopening;
 
-    /** The one that has changed last is at the end. */
+    /** The progress in each dead-letter partition, with the most recently changed last. */
     private final LinkedHashMap<PartitionId, LetterProgress> places = new LinkedHashMap<>();
 
     RedrivenLetters(Unfinished unfinished, Reopening reopening) {

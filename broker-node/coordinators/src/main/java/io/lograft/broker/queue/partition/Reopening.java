@@ -13,11 +13,12 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 
 /**
- * Opens finished records again, for a redrive. Their batches may be in remote storage, and need not fit into memory
- * together. So an attempt asks for all that it lacks, and keeps what it has read for the next attempt.
+ * Makes a queue's finished records deliverable again, for a redrive. Their batches may be in remote storage, and need
+ * not fit into memory together. So each attempt requests all missing batches, and caches what it learned for the next
+ * attempt.
  */
 final class Reopening {
-    /** What the log has of a record. */
+    /** The result of looking up a record in the log. */
     private record Sighting(boolean isPresent, long keyHash, boolean isDelayed) {}
 
     private final QueueLog log;
@@ -25,7 +26,7 @@ final class Reopening {
     private final UnstoredChanges changes;
     private final LogScan scan;
 
-    /** Of the last attempt, if it has failed. */
+    /** Lookups cached from the last attempt, if it failed. */
     private final Map<DeadRecord, Sighting> sightings = new HashMap<>();
 
     Reopening(QueueLog log, Unfinished unfinished, UnstoredChanges changes, LogScan scan) {
@@ -35,7 +36,7 @@ final class Reopening {
         this.scan = scan;
     }
 
-    /** For a client that names only offsets. */
+    /** Reopens records for a client that gives only their offsets. */
     long reopen(List<Long> offsets, long wallMs) {
         List<DeadRecord> records = offsets.stream()
                 .map(offset -> new DeadRecord(offset, Optional.empty()))

@@ -19,7 +19,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** Ends leases: by a worker's word, or because the worker is gone or late. */
+/**
+ * Applies workers' settlements to a queue partition, and takes records back when a lease expires or a worker leaves.
+ */
 final class Settling {
     private static final int REASON_CHARS_MAX = 200;
 
@@ -90,7 +92,10 @@ final class Settling {
         return Optional.empty();
     }
 
-    /** Shows the open records of a span to a test, and adds all other offsets of the span, and those that fail it. */
+    /**
+     * Tests each open record in the range. Adds the offsets that fail the test, or have no open record, to
+     * {@code failed}.
+     */
     void visit(OffsetSpan span, Predicate<OpenRecord> test, List<OffsetSpan> failed) {
         long unseen = span.first();
         for (OpenRecord record = unfinished.records().from(span.first());
@@ -145,7 +150,10 @@ final class Settling {
         }
     }
 
-    /** A neighbour may have killed the worker, so it is repeated alone. A queue with one attempt repeats nothing. */
+    /**
+     * Returns true for a last attempt on a worker that also ran other records. One of those may have crashed the
+     * worker, so the attempt is repeated alone, unless the queue allows only one.
+     */
     private boolean isLastAttemptInCompany(OpenRecord record) {
         return record.hasCompany
                 && record.attempts >= Math.max(1, policy.get().retries().attemptsMax() - 1);

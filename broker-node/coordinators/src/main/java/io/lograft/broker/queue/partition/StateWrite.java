@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /**
- * Changes that the store must take all or not at all.
+ * One atomic write of a queue partition's state to {@code __share_group_state}.
  *
- * @param pages by number; one without bytes is finished
- * @param redriven how far the letters of each partition of dead letters were taken
- * @param change all changes up to this number are stored with this write
+ * @param pages by number; a page without bytes is finished
+ * @param redriven the redrive progress in each dead-letter partition
+ * @param change all changes up to this number are persisted with this write
  */
 public record StateWrite(
         QueueHead head, SortedMap<Long, byte[]> pages, Map<PartitionId, LetterProgress> redriven, long change) {}

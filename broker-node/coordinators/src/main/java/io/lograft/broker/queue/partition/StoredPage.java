@@ -5,16 +5,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/** What a page of a queue's stored state says, for tools that show it. */
+/** The decoded content of one page of a queue's persisted state, for tools that display it. */
 public record StoredPage(List<StoredRecord> records, List<StoredKey> keysBehind) {
 
-    /** {@code keyHash} is 0 if the key was not read; {@code dueMs} and the dead letter's {@code sequence} if it has none. */
+    /**
+     * An open record. {@code keyHash} is 0 if the key was not read; {@code dueMs} and the dead letter's
+     * {@code sequence} are 0 if absent.
+     */
     public record StoredRecord(long offset, long keyHash, int attempts, long dueMs, long sequence, String reason) {}
 
-    /** {@code isCut} is true if retention may have deleted some of its records. */
+    /** A key's backlog in the log. {@code isCut} is true if retention may have deleted some of it. */
     public record StoredKey(long fromOffset, long keyHash, long count, boolean isCut) {}
 
-    /** No record of this page is unfinished below this offset. */
+    /** Returns the lowest offset in this page that may be unfinished. */
     public long firstOffset() {
         return LongStream.concat(
                         records.stream().mapToLong(StoredRecord::offset),
@@ -23,7 +26,7 @@ public record StoredPage(List<StoredRecord> records, List<StoredKey> keysBehind)
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** Throws as {@link QueueHead#decode} does. */
+    /** Decodes a page. Throws as {@link QueueHead#decode} does. */
     public static StoredPage decode(long number, ByteBuffer bytes) {
         if (number < 0 || number >= OpenPage.numberOf(Long.MAX_VALUE)) {
             throw new IllegalArgumentException("no page has the number " + number);

@@ -5,7 +5,7 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** The records that are delayed or pause, by their due times. */
+/** Orders a queue partition's records that are delayed, or back off before a retry, by due time. */
 final class Timetable {
     private final NavigableSet<OpenRecord> records = new TreeSet<>(
             Comparator.<OpenRecord>comparingLong(record -> record.dueMs).thenComparing(OpenRecord.BY_OFFSET));
@@ -18,7 +18,7 @@ final class Timetable {
         records.remove(record);
     }
 
-    /** Long.MAX_VALUE if no record waits. */
+    /** Returns the earliest due time, or Long.MAX_VALUE if no record waits. */
     long nextDueMs() {
         return records.isEmpty() ? Long.MAX_VALUE : records.first().dueMs;
     }

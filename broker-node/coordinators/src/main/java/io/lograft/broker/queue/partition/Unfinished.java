@@ -10,15 +10,16 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Moves the open records of a partition from state to state, and keeps their keys, due times and counts in step. Other
- * classes read the records, and ask for a move. {@link OpenRecord.State#mayBecome} says which moves are legal.
+ * Performs the state transitions of a queue partition's unfinished records, and keeps key order, due times and counters
+ * consistent. Other classes read the records, and request transitions here. {@link OpenRecord.State#mayBecome} defines
+ * the legal ones.
  */
 final class Unfinished {
     private final UnstoredChanges changes;
     private final OpenRecords records = new OpenRecords();
     private final KeyLanes lanes;
     private final Timetable timetable = new Timetable();
-    /** By the sequence of their dead letters. */
+    /** The dying records, by the sequence of their dead letters. */
     private final NavigableMap<Long, OpenRecord> dying = new TreeMap<>();
 
     private long deadCount;
@@ -42,7 +43,7 @@ final class Unfinished {
         return lanes;
     }
 
-    /** Long.MAX_VALUE if no record is delayed or paused. */
+    /** Returns the earliest due time, or Long.MAX_VALUE if no record is delayed or paused. */
     long nextDueMs() {
         return timetable.nextDueMs();
     }
@@ -52,12 +53,12 @@ final class Unfinished {
         return timetable.due(wallMs);
     }
 
-    /** The dying records whose letters have this sequence or a lower one, in that order. A live view. */
+    /** Returns a live view of the dying records up to this dead-letter sequence, in sequence order. */
     Collection<OpenRecord> dyingUpTo(long sequence) {
         return Collections.unmodifiableCollection(dying.headMap(sequence, true).values());
     }
 
-    /** Null unless a record is dying with this sequence. */
+    /** Returns the dying record with this sequence, or null. */
     OpenRecord dyingWith(long sequence) {
         return dying.get(sequence);
     }
@@ -74,7 +75,7 @@ final class Unfinished {
         return isOrdered;
     }
 
-    /** Open records and keys that are behind, which is what takes memory. */
+    /** Returns the number of entries that take memory: open records, and keys that are behind. */
     int size() {
         return records.size() + lanes.behindKeyCount();
     }
@@ -151,7 +152,7 @@ final class Unfinished {
         record.dueMs = 0;
     }
 
-    /** The record must be the next of its key. */
+    /** Marks a record as leased. It must be the next of its key. */
     void lease(OpenRecord record, LeaseHolder holder) {
         records.move(record, OpenRecord.State.LEASED);
         KeyLane lane = record.lane;
@@ -163,7 +164,7 @@ final class Unfinished {
         }
     }
 
-    /** Places a record again, after its fields were set for what comes next. */
+    /** Recomputes a record's state, after its attempts, due time or sequence were updated. */
     void giveBack(OpenRecord record) {
         KeyLane lane = leaveLane(record);
         admit(record);

@@ -8,11 +8,12 @@ import java.util.Set;
 import java.util.function.LongFunction;
 
 /**
- * The pages that differ from the store, and the numbers by which answers and keys wait for a write.
+ * Tracks which pages of a queue partition's state are not persisted yet. It numbers the changes, so that responses and
+ * keys can wait for a write.
  *
- * <p>A page that a scan has changed is valid only together with the head and the other such pages, so they all go into
- * the next write, and scanning stops while they are many. A page that only a settlement has changed stands by itself, and
- * may be left for a later write. That bounds the size of a write.
+ * <p>Pages changed by a scan are valid only together with each other and the header. So they all go into the next
+ * write, and scanning stops while there are many. A page changed only by a settlement is independent, and may be left
+ * for a later write. That bounds the size of a write.
  */
 final class UnstoredChanges {
     private static final int SCANNED_PAGES_MAX = 128;
@@ -31,7 +32,7 @@ final class UnstoredChanges {
     /** Invariant: it never falls, and stays below {@link #current}, whose changes are in no write yet. */
     private long stored;
 
-    /** The number that the changes of now belong to. */
+    /** Returns the number given to changes that are made now. */
     long current() {
         return current;
     }
@@ -52,7 +53,7 @@ final class UnstoredChanges {
         isHeadChanged = true;
     }
 
-    /** A change that must be written soon. */
+    /** Marks the offset's page as dirty, and requests a write soon. */
     void settled(long offset) {
         long page = OpenPage.numberOf(offset);
         if (page != lastSettled) {

@@ -17,15 +17,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A redrive of the letters that a user has chosen. It reads all of them first, so that a wrong offset changes nothing, and
- * then offers them to their records' partitions.
+ * Redrives the dead letters that a user has selected by offset. It reads all of them first, so that a wrong offset
+ * changes nothing, and then offers them to their source partitions.
  *
- * <p>The queue's position does not move, because the letters in between are still to come. Instead each partition stores
- * the places of the chosen letters with their records. So the call can be repeated after any failure, and a later
- * {@link Redrive} passes over these letters.
+ * <p>The queue's redrive position does not move, because the dead letters in between are still pending. Instead each
+ * partition persists the selected positions together with the reopened records. So the call can be retried after any
+ * failure, and a later {@link Redrive} skips these dead letters.
  */
 public final class ChosenRedrive implements RedriveProcedure {
-    /** For one call. */
+    /** The most dead letters in one call. */
     public static final int LETTERS_MAX = 256;
 
     private final TreeMap<PartitionId, NavigableSet<Long>> unread = new TreeMap<>();
@@ -38,7 +38,7 @@ public final class ChosenRedrive implements RedriveProcedure {
     private long goneCount;
     private long postponed;
 
-    /** Takes the offsets of the letters, at least one for each partition. */
+    /** Takes the offsets of the dead letters, at least one for each partition. */
     public ChosenRedrive(Map<PartitionId, Set<Long>> chosen) {
         chosen.forEach((partition, offsets) -> unread.put(partition, new TreeSet<>(offsets)));
     }

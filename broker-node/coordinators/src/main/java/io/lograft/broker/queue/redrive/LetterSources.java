@@ -5,17 +5,20 @@ import io.lograft.broker.queue.Letter;
 import io.lograft.model.TopicId;
 import java.util.Optional;
 
-/** The topics that dead letters can name, as one version of the metadata has them. */
+/** Resolves the source topic that a dead letter names, against one version of the metadata. */
 public interface LetterSources {
     /** {@code isDeleted} is true for a topic that is deleted, but can still be restored. */
     record Source(TopicId id, int partitionCount, boolean isDeleted) {}
 
     Optional<Source> withId(TopicId id);
 
-    /** A topic that exists comes before a deleted one. */
+    /** Finds a topic by name, preferring an existing topic to a deleted one. */
     Optional<Source> named(String name);
 
-    /** A topic of the same name may be a mirror's copy. Its leader compares the record with the letter. */
+    /**
+     * Finds the source by id, or else by name, as it may be a mirror's copy. Its leader then compares the record with
+     * the dead letter.
+     */
     default Optional<Source> of(Letter letter) {
         return letter.record()
                 .evidence()

@@ -13,19 +13,20 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * One call of a redrive. It goes through the partitions of the dead-letter topic, and repeats these steps up to the end
- * that each had when it was first read:
+ * The state machine for one call of a redrive, which offers all dead records of a queue to its workers again. For each
+ * partition of the dead-letter topic it repeats these steps, up to the end offset seen at the first read:
  *
  * <ol>
- *   <li>Read some letters from the position on.
- *   <li>Find their topics, and offer each letter to its record's partition, which stores that it has taken it.
+ *   <li>Read some dead letters from the position on.
+ *   <li>Find their source topics, and offer each to its source partition, which records that it has accepted it.
  *   <li>Store the position.
  * </ol>
  *
- * <p>The position moves last, so a crash loses no letter. The partitions recognise the letters that come again, so a crash
- * or a second redrive at the same time repeats none. For that, a partition must get its letters in their order.
+ * <p>The position moves last, so a crash loses no dead letter. The partitions deduplicate them, so neither a crash nor
+ * a concurrent redrive repeats one. That requires each partition to get them in order.
  *
- * <p>The position stays before a letter whose topic can still be restored. Later letters of other topics are offered.
+ * <p>The position stays before a dead letter whose topic is deleted but restorable. Later ones of other topics are
+ * still offered.
  */
 public final class Redrive implements RedriveProcedure {
     /** After this time a call ends with its next stored step, and its client calls again. */
@@ -41,7 +42,7 @@ public final class Redrive implements RedriveProcedure {
     private long skipped;
     private long postponed;
 
-    /** The letters of one read. What is known of them counts only once the cursor has passed them. */
+    /** The dead letters of one read. Their counts apply only once the cursor has passed them. */
     private static final class Round {
         final RedriveEvent.LettersRead read;
         final Set<TopicId> waiting;

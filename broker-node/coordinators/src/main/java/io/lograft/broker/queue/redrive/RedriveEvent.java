@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The answer to a {@link RedriveStep}. Any step may be answered with {@link Failed}. */
+/**
+ * The result of a {@link RedriveStep}, which drives a dead-letter redrive forward. Any step may result in
+ * {@link Failed}.
+ */
 public sealed interface RedriveEvent {
     /**
      * How far earlier redrives have come.
@@ -20,7 +23,7 @@ public sealed interface RedriveEvent {
      */
     record Positions(Map<PartitionId, LetterPlace> stored, Map<PartitionId, GroupOffset> committed)
             implements RedriveEvent {
-        /** The letters before this offset were redriven by a client. */
+        /** Returns the offset below which a client has already redriven the dead letters. */
         long offsetMin(PartitionId letters) {
             GroupOffset ofGroup = committed.get(letters);
             // A copy has no epoch to show that its letters were lost, so it counts only where the original is missing.
@@ -39,7 +42,9 @@ public sealed interface RedriveEvent {
         public static final String COPY_TEXT = "copy of the queue's position";
     }
 
-    /** {@code next} is the place after all that was read, which includes other queues' letters. */
+    /**
+     * The result of a read. {@code next} is the position after all that was read, including other queues' dead letters.
+     */
     record LettersRead(List<Letter> letters, LetterPlace next, long endOffset) implements RedriveEvent {}
 
     record Topics(LetterSources topics) implements RedriveEvent {}

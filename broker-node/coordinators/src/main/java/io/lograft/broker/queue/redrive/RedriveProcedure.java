@@ -1,9 +1,12 @@
 package io.lograft.broker.queue.redrive;
 
-/** One call of a redrive, of all letters or of chosen ones. It names each step, and takes the answer. */
+/**
+ * The pure state machine for one call of a redrive, of all dead letters or of selected ones. It returns each step, and
+ * takes its result.
+ */
 public interface RedriveProcedure {
     RedriveStep begin();
 
-    /** Takes the answer to the last step. */
+    /** Takes the result of the last step, and returns the next. */
     RedriveStep on(RedriveEvent event, long nowMs);
 }

@@ -7,36 +7,37 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** What a {@link RedriveProcedure} needs done next. Each step may be repeated. */
+/** The next I/O action that a {@link RedriveProcedure} requests from its shell. Each step is safe to repeat. */
 public sealed interface RedriveStep {
-    /** Answered with {@link RedriveEvent.Positions}. */
+    /** Loads the progress of earlier redrives. Results in {@link RedriveEvent.Positions}. */
     record LoadPositions() implements RedriveStep {}
 
     /**
-     * Reads the next letters of the queue. Answered with {@link RedriveEvent.LettersRead}.
+     * Reads the queue's next dead letters. Results in {@link RedriveEvent.LettersRead}.
      *
-     * @param from empty for the log start. If the partition has lost that place, the read begins where its epoch ends
+     * @param from empty for the log start. If the partition has lost that position, the read begins where its epoch
+     *     ends
      * @param offsetMin the read begins no earlier than this
-     * @param endOffset where the redrive ends; -1 for the present end
+     * @param endOffset where the redrive ends; -1 for the current end
      */
     record Read(PartitionId letters, Optional<LetterPlace> from, long offsetMin, long endOffset)
             implements RedriveStep {}
 
-    /** Answered with {@link RedriveEvent.Topics}, from metadata that are not older than the letters. */
+    /** Gets metadata that is no older than the dead letters. Results in {@link RedriveEvent.Topics}. */
     record FindTopics() implements RedriveStep {}
 
-    /** Takes letters to the leaders of their records. Answered with {@link RedriveEvent.Offered}. */
+    /** Sends dead letters to the leaders of their source partitions. Results in {@link RedriveEvent.Offered}. */
     record Offer(PartitionId letters, SortedMap<PartitionId, List<Letter>> bySource) implements RedriveStep {}
 
     /**
-     * As {@link Offer}, for letters that a user has chosen.
+     * Like {@link Offer}, for dead letters that a user has selected.
      *
-     * @param oldestOffset the partition has no letter of the queue before it
+     * @param oldestOffset the partition has no dead letter of the queue before it
      */
     record OfferChosen(PartitionId letters, SortedMap<PartitionId, List<Letter>> bySource, long oldestOffset)
             implements RedriveStep {}
 
-    /** Stores that all letters before the place are done. Answered with {@link RedriveEvent.Stored}. */
+    /** Stores that all dead letters before this position are done. Results in {@link RedriveEvent.Stored}. */
     record Store(PartitionId letters, LetterPlace next) implements RedriveStep {}
 
     /** Ends the call. */

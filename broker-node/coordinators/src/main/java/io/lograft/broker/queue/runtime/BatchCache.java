@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
 /**
- * The batches of one log that were read last, by offset.
+ * Caches the batches that a queue has most recently read from one partition, by offset.
  *
  * <p>Owned by: the queue's loop.
  */
@@ -35,14 +35,14 @@ final class BatchCache {
     private final NavigableMap<Long, Entry> byLastOffset = new TreeMap<>();
 
     /**
-     * The one that was read first goes first, however often it is used. The batches of a read share one buffer, so a batch
-     * that stayed for its retries would keep far more memory than is counted for it.
+     * Entries are evicted in read order, however often they are used. The batches of a read share one buffer, so
+     * keeping one for its retries would retain far more memory than is counted for it.
      */
     private final LinkedHashMap<Long, Entry> byAge = new LinkedHashMap<>();
 
     private long sizeBytes;
 
-    /** {@code resized} is told each change of the size, in bytes. */
+    /** Creates a cache that reports each change of its size, in bytes, to {@code resized}. */
     BatchCache(LongConsumer resized) {
         this.resized = resized;
     }

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A partition's log for its queue. It keeps the batches that were read last, so that a batch is read and decoded once
- * however many workers share it.
+ * Reads a partition's log for a queue, and caches recent batches, so that each is read and decoded once however many
+ * workers share it.
  *
  * <p>Owned by: the queue's loop.
  */
@@ -107,7 +107,10 @@ final class CachedLog implements QueueLog {
         });
     }
 
-    /** Each scrape of the metrics asks for it, so it downloads no record. */
+    /**
+     * Estimates the timestamp of an uncached remote offset instead of downloading it, because every metrics scrape
+     * calls this.
+     */
     @Override
     public long timestampAt(long offset) {
         boolean isRemote = offset >= startOffset() && offset < partition.log().logStartOffset();

@@ -26,7 +26,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/** Takes the steps of a redrive to the brokers that can do them. Safe for use by several threads. */
+/** Executes the steps of a dead-letter redrive by sending requests to the responsible brokers. Thread-safe. */
 record ClusterRedriveSteps(QueueContext context, String queue, LeadershipBarrier barrier, RedriveGroup group)
         implements RedriveSteps {
     @Override

@@ -14,19 +14,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Builds the batches of dead letters for one partition of a queue. A letter has its record's key, value and headers, and
- * then the {@link LetterHeaders}.
+ * Builds the batches that one queue partition writes to its dead-letter topic. A dead letter has the original key,
+ * value and headers, followed by the {@link LetterHeaders}.
  *
- * @param producerId the same for all leaders, and another after a reset
+ * @param producerId the same for all leaders, and different after a reset
  */
 record DeadLetterBatch(String queue, TopicPartition source, TopicId topicId, long producerId) {
-    /** How much of a record goes into its letter. */
+    /** How much of the original record goes into its dead letter. */
     enum Content {
         WHOLE,
         NOT_WANTED
     }
 
-    /** No user is named so, and so no client can use up the sequences. */
+    /** Derives the producer id under a name that no user has, so no client can use up its sequences. */
     static DeadLetterBatch of(String queue, TopicPartition source, PartitionId id, long incarnation) {
         long name = NamedProducerId.of(queue + ":" + id + ":" + incarnation);
         return new DeadLetterBatch(queue, source, id.topic(), NamedProducerId.ofUser("\0queue", name));

@@ -18,8 +18,9 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Writes the dead letters of a queue's partition, one batch at a time. While that fails, the records stay in the queue.
- * A letter never goes without its value, because it would look like a tombstone.
+ * Writes a queue partition's failed records to the dead-letter topic, one batch at a time. While that fails, the
+ * records stay in the queue. A value is never dropped to make a dead letter fit, because it would look like a
+ * tombstone.
  *
  * <p>Owned by: the queue's loop.
  */
@@ -197,7 +198,7 @@ final class DeadLetterWriter {
         return !isBusy;
     }
 
-    /** Empty if the last attempt did not fail. */
+    /** Returns why dead letters cannot be written, or empty if nothing has failed. */
     String obstacle() {
         return failure.isEmpty() && core.hasDeadLettersAside() ? oversize : failure;
     }

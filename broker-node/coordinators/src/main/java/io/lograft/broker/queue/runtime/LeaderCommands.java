@@ -16,8 +16,8 @@ import io.lograft.proto.v1.QueueReset;
 import java.util.function.Consumer;
 
 /**
- * Carries out an operator's command at the partition's leader. A reset or deletion passes through here too, because the
- * leader would otherwise go on with what it has loaded.
+ * Runs an admin command for a queue partition at its leader. Resets and deletions pass through here too, so that the
+ * leader drops its loaded state.
  *
  * <p>Owned by: the queue's loop.
  */
@@ -48,7 +48,10 @@ final class LeaderCommands {
         }
     }
 
-    /** A backup of 0.3.0 may have such a loop, and must still be restored. Workers get no records from it. */
+    /**
+     * Returns true if the queue would read its own dead-letter topic. A restore is exempt, because a backup of 0.3.0
+     * may contain such a loop. Workers get no records from it.
+     */
     private boolean isLoop(LeaderTerm term) {
         return term.partition.topicPartition().topic().equals(queue.policy().deadLetterTopic())
                 && !term.image().remote().isBeingRestored();

@@ -7,8 +7,8 @@ import io.lograft.model.TopicId;
 import io.lograft.proto.v1.QueueLogKey;
 
 /**
- * Takes the store's reminders to the leaders, so that a queue without workers still has metrics and writes its dead
- * letters. Safe for use by several threads.
+ * Notifies partition leaders, on behalf of the queue state store, that a queue reads their partition. They then load
+ * it, so that a queue without workers still reports metrics and writes its dead letters. Thread-safe.
  */
 record LeaderReminders(QueueContext context) implements QueueStateShard.PartitionLeaders {
     @Override

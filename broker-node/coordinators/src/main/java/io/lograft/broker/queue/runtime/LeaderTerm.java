@@ -23,9 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One leader epoch of a queue's partition. It loads the {@link QueuePartitionRuntime} when that is needed, and may unload
- * it again. It ends with the epoch, or when the store fences it, and then drops all timers and awaited answers of its parts.
- * After a failed load it refuses for a moment, and then ends, so that the next call loads again.
+ * The lifecycle of a queue partition on this broker during one leader epoch. It loads the {@link QueuePartitionRuntime}
+ * on demand, and may unload it when idle. It ends with the epoch, or when the state store fences it, and then drops all
+ * timers and pending responses. After a failed load it refuses calls briefly and then ends, so that the next call loads
+ * again.
  *
  * <p>Owned by: the queue's loop.
  */
@@ -79,7 +80,7 @@ final class LeaderTerm {
         partition.watch(this.wake);
     }
 
-    /** Loads it if needed. With {@code starts}, the queue starts on the partition if it has no state. */
+    /** Loads the state if needed. With {@code starts}, the queue starts on the partition if it has no state. */
     void use(boolean starts, QueueTime time) {
         usedAtMs = time.nowMs();
         isStartWanted |= starts;
@@ -89,7 +90,7 @@ final class LeaderTerm {
         }
     }
 
-    /** Loads it, unless that was done before. A reminder does not keep it from being unloaded. */
+    /** Loads the state, unless it was loaded before. A reminder does not keep it from being unloaded. */
     void remind(QueueTime time) {
         if (loaded == null && unloaded == null) {
             use(false, time);
@@ -104,7 +105,10 @@ final class LeaderTerm {
         return Optional.ofNullable(refusal);
     }
 
-    /** After {@link #use}. The refusal has the code NONE if the queue has not started here. */
+    /**
+     * Runs the work once the state is loaded; call {@link #use} first. The refusal has the code NONE if the queue has
+     * not started here.
+     */
     void whenLoaded(Consumer<QueuePartitionRuntime> work, Consumer<Failure> refused) {
         if (loaded != null) {
             work.accept(loaded);
@@ -194,7 +198,7 @@ final class LeaderTerm {
         refuse(code, message);
     }
 
-    /** Also ends it if the leadership has moved. */
+    /** Returns true if this leadership has ended, and ends it first if the leader or epoch has changed. */
     boolean isOver() {
         if (!hasEnded && !holds()) {
             end(ErrorCode.NOT_LEADER, "the partition has another leader or leader epoch");
@@ -230,7 +234,7 @@ final class LeaderTerm {
         }
     }
 
-    /** For metrics. */
+    /** Returns the partition's status for metrics. */
     Optional<QueueMetrics.Sample> sample(QueueTime time) {
         return current()
                 .map(state -> state.core.status("", time))
@@ -239,7 +243,7 @@ final class LeaderTerm {
                 .map(status -> new QueueMetrics.Sample(queue, partition.topicPartition(), status));
     }
 
-    // ---- for the parts that work for it
+    // ---- for the loader and the writers
 
     ClusterImage image() {
         return context.image().get();
@@ -249,7 +253,7 @@ final class LeaderTerm {
         return QueueMessages.about(queue, partition.id());
     }
 
-    /** The question that makes the queue remember this partition's topic; empty if the topic is deleted. */
+    /** Builds the request that registers this partition's topic with the queue; empty if the topic is deleted. */
     Optional<AskAboutQueueRequest> enrolment() {
         return image().topic(partition.id().topic())
                 .map(topic -> QueueMessages.about(queue)

@@ -16,7 +16,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Takes the letters of a redrive to their partition, at its leader, and answers once the outcome is stored.
+ * Handles a redrive's request to reopen the records of dead letters, at the leader of their source partition. It
+ * responds once the outcome is persisted.
  *
  * <p>Owned by: the queue's loop.
  */

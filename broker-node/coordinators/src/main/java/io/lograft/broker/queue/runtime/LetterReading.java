@@ -44,7 +44,7 @@ final class LetterReading {
     private final CompletableFuture<AskAboutQueueResponse> answer = new CompletableFuture<>();
     private final QueueLettersFound.Builder found = QueueLettersFound.newBuilder();
 
-    /** What the leader has said of the end of its log. The other questions insist on the same leader epoch. */
+    /** The log end that the leader reported. Later queries require the same leader epoch. */
     private OffsetFinding.Found latest;
 
     private ReadCursor cursor;
@@ -58,7 +58,7 @@ final class LetterReading {
         this.asked = request.getReadLetters();
     }
 
-    /** Any thread. */
+    /** Starts the read. Callable from any thread. */
     CompletableFuture<AskAboutQueueResponse> begin() {
         loop.schedule(
                 PATIENCE_MS,
@@ -135,7 +135,7 @@ final class LetterReading {
         }
     }
 
-    /** Returns the place after the records that it has looked at. */
+    /** Collects dead letters, and returns the position after the last record examined. */
     private LetterPlace collect(List<ByteBuffer> slices) {
         LetterPlace next = null;
         for (ByteBuffer slice : slices) {

@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.Supplier;
 
 /**
- * The parts that all queues of a broker use.
+ * The dependencies that all queues of a broker share.
  *
  * @param schedulers by the name of their queue; each entry is used and changed only on that queue's loop
  */

@@ -18,18 +18,20 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Deletes the state of a queue, also that of deleted topics, which would otherwise come back with a restore. The names of
- * the topics are forgotten last, so that a deletion that failed can be repeated. Safe for use by several threads.
+ * Deletes a queue's persisted state, including that for deleted topics, which a restore would otherwise bring back. The
+ * topic names are unregistered last, so that a failed deletion can be retried. Thread-safe.
  */
 record QueueDeletion(QueueContext context, String queue) {
     private static final AskAboutQueueResponse DONE = AskAboutQueueResponse.getDefaultInstance();
 
-    /** Of the topics with these names. */
+    /** Deletes the queue's state for these topics. */
     CompletableFuture<AskAboutQueueResponse> ofTopics(List<String> names) {
         return then(delete(partitionsOf(names)), () -> forget(names));
     }
 
-    /** Of all topics, also those that were restored under another name, and the position of redrives. */
+    /**
+     * Deletes the queue's redrive positions and its state for all topics, including those restored under another name.
+     */
     CompletableFuture<AskAboutQueueResponse> ofQueue(List<String> names) {
         ClusterImage image = context.image().get();
         if (!image.supports(Feature.WHOLE_QUEUE_DELETION)) {
@@ -96,7 +98,7 @@ record QueueDeletion(QueueContext context, String queue) {
                         .build());
     }
 
-    /** Answered with the names that are left. */
+    /** Removes these names from the queue's topics. The response lists the remaining ones. */
     CompletableFuture<AskAboutQueueResponse> forget(List<String> names) {
         return context.peers()
                 .askStoreAgain(QueueMessages.about(queue)
@@ -109,7 +111,7 @@ record QueueDeletion(QueueContext context, String queue) {
         return first.thenCompose(answer -> answer.hasFailure() ? first : next.get());
     }
 
-    /** The first failure, once all have answered. */
+    /** Waits for all responses, and returns the first failure, if any. */
     private static CompletableFuture<AskAboutQueueResponse> all(
             List<CompletableFuture<AskAboutQueueResponse>> answers) {
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))

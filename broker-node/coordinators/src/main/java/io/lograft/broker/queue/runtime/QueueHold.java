@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a partition's expired records until the queues have turned the unfinished ones into dead letters. A new leader
- * does not know which queues read it, so each wait asks all that have a dead-letter topic. Retention guards the disk, so a
- * wait is bounded.
+ * Delays retention on a partition until its queues have dead-lettered the expired records that they have not finished.
+ * A new leader does not know which queues read the partition, so it polls all that have a dead-letter topic. The delay
+ * is bounded, because retention protects the disk.
  *
  * <p>Owned by: one of the queues' loops, but for the methods of {@link RetentionHold}.
  */
@@ -28,7 +28,7 @@ final class QueueHold implements RetentionHold {
     private static final long STANDSTILL_MS_MAX = 300_000;
     private static final long WAIT_MS_MAX = 3_600_000;
 
-    /** A queue needs no record below {@code startOffset}. The count grows while it writes letters. */
+    /** A queue needs no record below {@code startOffset}. The count grows while it writes dead letters. */
     record Answer(long startOffset, long givenUpCount) {
         static final Answer UNKNOWN = new Answer(0, 0);
         static final Answer NO_READER = new Answer(Long.MAX_VALUE, 0);
@@ -75,7 +75,7 @@ final class QueueHold implements RetentionHold {
         }
     }
 
-    /** For the records that had expired when it began. */
+    /** One wait, which covers the records that had expired when it began. */
     private final class Wait {
         private final int epoch = partition.view().leaderEpoch();
         private final long target = expiredBelow;

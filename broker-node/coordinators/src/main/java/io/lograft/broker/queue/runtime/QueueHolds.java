@@ -5,7 +5,10 @@ import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.metadata.image.ClusterImage;
 import java.util.List;
 
-/** Gives each replica of a user's topic a {@link QueueHold}. Safe for use by several threads. */
+/**
+ * Attaches a {@link QueueHold} to each local replica of a user topic, so that queues can delay its retention.
+ * Thread-safe.
+ */
 final class QueueHolds implements PartitionRegistry.Watcher {
     private record Known(long metadataIndex, List<String> queues) {}
 

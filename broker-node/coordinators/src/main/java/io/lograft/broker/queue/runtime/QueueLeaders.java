@@ -47,7 +47,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Puts together a broker's parts for queues, and is their one entry for the fronts. Safe for use by several threads. */
+/**
+ * Wires up a broker's support for queues (share groups): the partition leaders' side, the state store and the
+ * inter-broker service. It is their single entry point for the client protocols. Thread-safe.
+ */
 public final class QueueLeaders implements QueueCoordination {
     private static final long METRICS_WITHIN_MS = 1_000;
 
@@ -64,7 +67,7 @@ public final class QueueLeaders implements QueueCoordination {
             QueueNames names,
             TopicAdditions additions) {}
 
-    /** Is told of a topic that a queue starts on, before the queue delivers its first record. The future never fails. */
+    /** Notified when a queue starts on a topic, before it delivers the first record. The future never fails. */
     public interface TopicAdditions {
         CompletableFuture<Void> added(String queue, String topic);
     }
@@ -86,7 +89,10 @@ public final class QueueLeaders implements QueueCoordination {
     private final CoordinatorRuntime<QueueStateShard, AskAboutQueueRequest, AskAboutQueueResponse> store;
     private final QueuePeerApi peerService;
 
-    /** Before the broker has its first replica. The session must also call {@link #imageChanged}. */
+    /**
+     * Creates the service. Call it before the broker has its first replica. The session must also call
+     * {@link #imageChanged}.
+     */
     public static QueueLeaders attach(Cluster cluster, Local local, QueueSettings settings) {
         QueueLeaders made = new QueueLeaders(cluster, local, settings);
         local.intakes().partitions().watch(made.store);
@@ -132,7 +138,7 @@ public final class QueueLeaders implements QueueCoordination {
         }
     }
 
-    /** For backups: where the queues start, for each shard of the store that is active here. */
+    /** Returns the queues' start offsets from each active shard of the state store, for backups. */
     public CompletableFuture<List<CoordinatorRuntime.Snapshot<QueueStateShard.Start>>> snapshots() {
         return store.snapshots(
                 shard -> shard.starts(name -> context.image().get().topic(name).map(TopicImage::id)));
@@ -197,7 +203,7 @@ public final class QueueLeaders implements QueueCoordination {
         return new ClusterRedriveSteps(context, queue, barrier, group);
     }
 
-    /** Runs one call of a redrive, over the letters in this topic. */
+    /** Runs one call of a redrive over this dead-letter topic. */
     public CompletableFuture<RedriveOutcome> redrive(
             String queue, TopicImage letters, Optional<RedriveCursor> resume, RedriveSteps steps) {
         EventLoop loop = context.loopOf(queue);
@@ -222,12 +228,12 @@ public final class QueueLeaders implements QueueCoordination {
         return context.settings().of(context.image().get(), queue, setting);
     }
 
-    /** In the text format of Prometheus. */
+    /** Returns the queue metrics in the Prometheus text format. */
     public CompletableFuture<String> metrics() {
         return samples().thenApply(QueueMetrics::text);
     }
 
-    /** Of the loaded partitions. A queue whose loop is busy for too long is left out. */
+    /** Returns the status of the loaded partitions. Skips a queue whose loop is busy for too long. */
     public CompletableFuture<List<QueueMetrics.Sample>> samples() {
         List<CompletableFuture<List<QueueMetrics.Sample>>> parts = new ArrayList<>();
         for (String name : new TreeSet<>(context.schedulers().keySet())) {

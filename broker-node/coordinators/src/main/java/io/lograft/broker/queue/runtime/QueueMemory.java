@@ -2,9 +2,9 @@ package io.lograft.broker.queue.runtime;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The memory that all queues of a broker share. Safe for use by several threads. */
+/** Limits the heap that all queues of a broker use for unfinished records and cached batches. Thread-safe. */
 final class QueueMemory {
-    /** An open record with its share of a page, of a key and of the timetable. */
+    /** The estimated size of an open record, with its share of the page, key and due-time indexes. */
     private static final int RECORD_BYTES = 160;
 
     /** A partition may always have so many open records, so that one queue cannot stop the others. */

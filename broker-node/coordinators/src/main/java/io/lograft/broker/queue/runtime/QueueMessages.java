@@ -19,7 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Commands and reports to and from the messages between brokers. */
+/** Converts queue admin commands and their results to and from inter-broker protobuf messages. */
 final class QueueMessages {
     private QueueMessages() {}
 

@@ -24,8 +24,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The shell of a {@link QueuePartition}: reads the log for it, and stores its changes and dead letters. It exists while the
- * state is in memory.
+ * Does the I/O for a {@link QueuePartition}: reads the log, persists its changes, and writes its dead letters. It
+ * exists while the state is loaded.
  *
  * <p>Owned by: the queue's loop.
  */
@@ -72,7 +72,10 @@ final class QueuePartitionRuntime {
         leasesFromMs = formerProofEndMs;
     }
 
-    /** For the calls of workers. The first one begins the wait, as the state may be loaded before any knows the leader. */
+    /**
+     * Returns true while a new leader leases nothing, so that workers can reclaim their records. The first call starts
+     * that period, because the state may be loaded before any worker knows the leader.
+     */
     boolean awaitsReclaims(QueueTime time) {
         if (time.nowMs() < formerLeasesEndMs) {
             formerLeasesEndMs = Long.MIN_VALUE;
@@ -83,7 +86,7 @@ final class QueuePartitionRuntime {
 
     /** Applies a worker's settlements, and answers once they are stored. */
     void settle(WorkerSession worker, List<Settlement> settlements, QueueTime time, Consumer<Settled> answer) {
-        // The same broker may lead in a new epoch, and then the worker has had no cause to reclaim.
+        // If this broker leads again in a new epoch, the worker has had no cause to reclaim.
         if (worker.kind() == WorkerKind.NATIVE && awaitsReclaims(time) && !worker.isClosed()) {
             List<OffsetSpan> spans = settlements.stream()
                     .map(one -> new OffsetSpan(one.first(), one.last()))
@@ -169,7 +172,7 @@ final class QueuePartitionRuntime {
         partition.traffic().fetched(bytes);
     }
 
-    /** True if no write is under way, whose answer would come to a state that is unloaded. */
+    /** Returns true if no write is in flight, so that the state can be unloaded. */
     boolean isIdle() {
         return writer.isIdle() && deadLetters.isIdle();
     }

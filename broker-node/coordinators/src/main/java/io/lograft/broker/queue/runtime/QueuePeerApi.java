@@ -19,7 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Serves the brokers' questions about queues. Safe for use by several threads. */
+/** The gRPC service that handles other brokers' requests about queues. Thread-safe. */
 final class QueuePeerApi extends QueuePeerServiceGrpc.QueuePeerServiceImplBase {
     private static final long DEAD_LETTERS_WITHIN_MS = 5_000;
 
@@ -60,7 +60,7 @@ final class QueuePeerApi extends QueuePeerServiceGrpc.QueuePeerServiceImplBase {
         return CompletableFuture.completedFuture(QueueMessages.refusal(code, message));
     }
 
-    /** Takes a well-formed question to the part that answers it. This broker's own questions enter here. */
+    /** Routes a well-formed request to its handler. Requests from this broker enter here. */
     CompletableFuture<AskAboutQueueResponse> dispatch(AskAboutQueueRequest request) {
         CompletableFuture<AskAboutQueueResponse> answer = new CompletableFuture<>();
         if (request.hasDeadLetters()) {

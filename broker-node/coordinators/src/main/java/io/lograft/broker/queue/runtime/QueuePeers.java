@@ -20,8 +20,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Takes a question about a queue to the broker that can answer it. Those for this broker do not touch the network. The
- * futures always complete, and never exceptionally. Safe for use by several threads.
+ * Sends a request about a queue to the responsible broker: a partition's leader, or the leader of the state store.
+ * Local requests bypass the network. The futures always complete, and never exceptionally. Thread-safe.
  */
 final class QueuePeers {
 
@@ -41,7 +41,10 @@ final class QueuePeers {
         this.here = here;
     }
 
-    /** Creates the store's topic for a question that stores something. Other questions then find nothing there. */
+    /**
+     * Sends a request to the state store. If its topic is missing, a request that stores something creates it, and
+     * other requests find nothing.
+     */
     CompletableFuture<AskAboutQueueResponse> askStore(AskAboutQueueRequest request) {
         if (!request.getLoad().getCreates()) {
             return reachStore(request);
@@ -87,7 +90,7 @@ final class QueuePeers {
         return CompletableFuture.completedFuture(AskAboutQueueResponse.getDefaultInstance());
     }
 
-    /** The same, with some more attempts while the store has no leader or is being created. */
+    /** Sends a request to the state store, and retries briefly while the store has no leader or is being created. */
     CompletableFuture<AskAboutQueueResponse> askStoreAgain(AskAboutQueueRequest request) {
         CompletableFuture<AskAboutQueueResponse> answer = new CompletableFuture<>();
         askStoreUntil(loop.clock().nowMs() + PATIENCE_MS, request, answer);

@@ -20,9 +20,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Runs the rounds of one queue on this broker, over the partitions that it leads and the workers that wait for them. It
- * exists only while there are any. Whatever happens asks for a round, and one round follows all events of a turn of
- * the loop, so that a busy queue batches its writes.
+ * Drives one queue on this broker in rounds. Each round expires leases, serves waiting workers and starts writes, for
+ * all partitions led here. Every event requests a round, and one round covers all events of a loop iteration, so a busy
+ * queue batches its writes. It exists only while it has partitions or waiting workers.
  *
  * <p>Owned by: the queue's loop, but for {@link #execute} and {@link #wake}.
  */
@@ -52,7 +52,7 @@ final class QueueScheduler {
         context.loopOf(name).execute(() -> work.accept(of(context, name)));
     }
 
-    /** On the queue's loop. A round follows whatever the caller does with it. */
+    /** Returns the queue's scheduler, creating it if needed, and schedules a round. Call it on the queue's loop. */
     static QueueScheduler of(QueueContext context, String name) {
         QueueScheduler queue = context.schedulers().computeIfAbsent(name, absent -> new QueueScheduler(context, name));
         queue.wake();
@@ -123,7 +123,7 @@ final class QueueScheduler {
         find(id, notLeader -> {}).ifPresent(partition -> partition.remind(time()));
     }
 
-    /** For a partition that was just found to have no state. */
+    /** Returns the status of a partition that was just found to have no state. */
     QueueStatus statusBeforeStart(PartitionId id) {
         return Optional.ofNullable(partitions.get(id))
                 .flatMap(term -> term.statusBeforeStart(time()))
@@ -153,7 +153,7 @@ final class QueueScheduler {
                 .toList();
     }
 
-    /** Asks for a round. Any thread. */
+    /** Schedules a round. Callable from any thread. */
     void wake() {
         if (isRoundAsked.compareAndSet(false, true)) {
             loop.execute(this::round);

@@ -21,12 +21,15 @@ public final class QueueSettings {
 
     private final BiPredicate<String, String> mayRead;
 
-    /** For a broker without ACLs. */
+    /** Creates a resolver for a broker without ACLs. */
     public QueueSettings(Function<Setting<?>, Optional<String>> ofBroker) {
         this(ofBroker, (identity, topic) -> true);
     }
 
-    /** {@code ofBroker} tells the value that the broker started with. {@code mayRead} judges a stored identity and a topic. */
+    /**
+     * {@code ofBroker} supplies the value that the broker started with. {@code mayRead} checks whether a stored
+     * principal may read a topic.
+     */
     public QueueSettings(Function<Setting<?>, Optional<String>> ofBroker, BiPredicate<String, String> mayRead) {
         this.mayRead = mayRead;
         this.ofBroker = ofBroker;

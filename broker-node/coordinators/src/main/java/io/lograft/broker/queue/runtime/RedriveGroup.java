@@ -6,13 +6,14 @@ import io.lograft.model.PartitionId;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The consumer group {@code QUEUE.redrive}, in which clients keep the position if they steer a redrive themselves. A
- * broker's redrive honours it, and copies its own position there. That copy also reaches a mirror. The futures never fail.
+ * Reads and commits the offsets of the consumer group {@code QUEUE.redrive}, where a client-driven redrive keeps its
+ * position. A broker-driven redrive honours that position, and copies its own there, which also carries it to a mirror.
+ * The futures never fail.
  */
 public interface RedriveGroup {
-    /** Answers with {@link RedriveEvent.Positions} that has only the group's offsets, or with a failure. */
+    /** Returns {@link RedriveEvent.Positions} with only the group's offsets, or a failure. */
     CompletableFuture<RedriveEvent> offsets(String queue);
 
-    /** Answers with {@link RedriveEvent.Stored}, or with a failure. */
+    /** Commits the position, and returns {@link RedriveEvent.Stored} or a failure. */
     CompletableFuture<RedriveEvent> commit(String queue, PartitionId letters, LetterPlace next);
 }

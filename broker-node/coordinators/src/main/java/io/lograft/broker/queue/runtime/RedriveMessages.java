@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
-/** The values of a redrive, to and from their messages. */
+/** Converts a redrive's dead letters and cursor to and from protobuf messages. */
 public final class RedriveMessages {
     private RedriveMessages() {}
 

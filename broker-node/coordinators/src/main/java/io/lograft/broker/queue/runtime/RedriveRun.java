@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>Owned by: its loop.
  */
 public record RedriveRun(RedriveProcedure core, RedriveSteps steps, EventLoop loop) {
-    /** Any thread. The future never fails. */
+    /** Starts the redrive. Callable from any thread. The future never fails. */
     public CompletableFuture<RedriveOutcome> begin() {
         CompletableFuture<RedriveOutcome> outcome = new CompletableFuture<>();
         loop.execute(() -> take(core.begin(), outcome));

@@ -40,7 +40,7 @@ import java.util.function.LongConsumer;
 final class StateLoading {
     private static final long AGAIN_AFTER_MS = 50;
 
-    /** For each step. The first load of a cluster has to wait for the store's topic. */
+    /** The timeout of each step. A cluster's first load has to wait until the store's topic is created. */
     private static final long PATIENCE_MS = 5_000;
 
     /**

@@ -15,11 +15,11 @@ import java.util.Deque;
 import java.util.function.BiConsumer;
 
 /**
- * Stores the changes of a queue's partition, one write at a time, and holds the answers that wait for them. A write whose
- * outcome is not known is sent again as it is.
+ * Persists a queue partition's changes to the state store, one write at a time, and holds the responses that depend on
+ * them. A write with an unknown outcome is resent unchanged.
  *
- * <p>A write that the store takes also proves that no later leader had loaded the state when the write began. Without a
- * recent proof, a leader that is paused or cut off would lease records that its successor has finished.
+ * <p>An accepted write also proves leadership: no later leader had loaded the state when the write began. Without a
+ * recent proof, a paused or isolated leader would lease records that its successor has finished.
  *
  * <p>Owned by: the queue's loop.
  */
@@ -56,7 +56,7 @@ final class StateWriter {
         this.begunAtMs = term.loop.clock().nowMs();
     }
 
-    /** Answers with NONE once the changes so far are stored, or with the reason why that is not known. */
+    /** Calls back with NONE once the changes so far are persisted, or with the reason why that is unknown. */
     void whenStored(BiConsumer<ErrorCode, String> answer) {
         if (core.isStored(core.awaitedChange())) {
             answer.accept(ErrorCode.NONE, "");
@@ -70,7 +70,7 @@ final class StateWriter {
         return nowMs < provenUntilMs;
     }
 
-    /** Asks for a write, even if nothing has changed. */
+    /** Requests a write, even if nothing has changed, to prove that this broker still leads. */
     void prove() {
         isProofWanted = true;
     }

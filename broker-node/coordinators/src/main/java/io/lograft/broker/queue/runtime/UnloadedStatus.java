@@ -6,8 +6,8 @@ import io.lograft.broker.queue.partition.QueuePartition;
 import io.lograft.broker.replica.runtime.ReadView;
 
 /**
- * What the metrics show of a partition whose state was unloaded. Nobody works on it, so its records only grow older and
- * more.
+ * Extrapolates the metrics of an idle queue partition whose state was unloaded from memory. It has no workers, so its
+ * backlog only grows and ages.
  *
  * @param highWatermark of the log when it was unloaded
  * @param nextDueInMs from then until its next record is due; Long.MAX_VALUE for never

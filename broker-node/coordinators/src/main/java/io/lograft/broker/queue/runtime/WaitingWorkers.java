@@ -20,16 +20,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * The calls that wait for the records of one queue. They are served in the order of their arrival, so that workers take
- * turns, and one record wakes one worker.
+ * Holds the workers' long-polling acquire requests for one queue. It serves them in arrival order, so that workers take
+ * turns and one record wakes one worker.
  *
  * <p>Owned by: the queue's loop.
  */
 final class WaitingWorkers {
-    /** A worker that was told of work and has not come for it by then is no longer counted on. */
+    /** How long a worker that was notified of work is expected to fetch it. */
     private static final long NOTICE_MS = 50;
 
-    /** A demand for no records asks only where there is work. */
+    /** A waiting request. One for zero records only looks for partitions that have work. */
     private static final class Wait {
         final WorkerSession worker;
         final Demand demand;
@@ -50,7 +50,7 @@ final class WaitingWorkers {
     private final EventLoop loop;
     private final Map<WorkerSession, Wait> waits = new LinkedHashMap<>();
 
-    /** The workers that were told of work, and until when they are counted on; the earliest first. */
+    /** The workers that were notified of work, and until when they are expected; the earliest first. */
     private final LinkedHashMap<WorkerSession, Long> told = new LinkedHashMap<>();
 
     /** The partitions that have nothing more to give in this round. */
@@ -159,7 +159,7 @@ final class WaitingWorkers {
         return answer;
     }
 
-    /** Null if the partition gives no records now; a refusal is added to the answer. */
+    /** Returns the loaded partition, or null if it cannot lease records now. Adds any error to the response. */
     private QueuePartitionRuntime serving(PartitionId id, QueueTime time, List<Acquired> answer) {
         Consumer<Failure> refuse = why -> answer.add(Acquired.refused(id, why.code(), why.message()));
         LeaderTerm term = queue.find(id, refuse).orElse(null);

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** A worker's session: takes its calls to the loop of its queue. Safe for use by several threads. */
+/** A queue worker's session on this broker. It passes the worker's calls to the queue's loop. Thread-safe. */
 final class WorkerSession extends LeaseHolder implements QueueWorker {
     private final QueueContext context;
     private final String queueName;

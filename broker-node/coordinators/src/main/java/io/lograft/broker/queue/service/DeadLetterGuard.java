@@ -22,10 +22,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Stands before each change of a group's settings, in both protocols. The broker copies a queue's records into its
- * dead-letter topic, so a user who chooses that topic must be allowed to do the same: read the queue's topics, and write to
- * it. That user is stored with the choice, and must also be allowed to read the topics that the queue gains later.
- * Safe for use by several threads.
+ * Authorizes the choice of a queue's dead-letter topic, and prepares that topic. Every change of a group's settings
+ * passes through it, in both protocols.
+ *
+ * <p>The broker copies the queue's records into that topic, so the user must be allowed to read the queue's topics and
+ * to write to it. The user is stored with the choice, and must also be allowed to read topics that the queue gains
+ * later. Thread-safe.
  */
 public record DeadLetterGuard(DeadLetterTopics topics, QueueCoordination queues) {
     private static final String TOPIC_KEY = QueueSettingTable.SHARE_DEAD_LETTER_TOPIC.key();
@@ -50,7 +52,9 @@ public record DeadLetterGuard(DeadLetterTopics topics, QueueCoordination queues)
                 Map<String, String> set, Collection<String> removed, boolean isValidateOnly);
     }
 
-    /** Checks the change, prepares the dead-letter topic, and submits the change. Without a caller no rights are checked. */
+    /**
+     * Checks the change, prepares the dead-letter topic, and submits the change. Without a caller no ACLs are checked.
+     */
     public CompletableFuture<CommandReply> change(Optional<Caller> caller, Change change, Submission submission) {
         SettingsOwner owner = SettingsOwner.group(change.queue());
         Map<String, String> before = topics.image().get().settings(owner);
@@ -94,7 +98,7 @@ public record DeadLetterGuard(DeadLetterTopics topics, QueueCoordination queues)
                 && sources.stream().allMatch(topic -> user.may(Operation.READ, Resource.topic(topic)));
     }
 
-    /** A choice that needed no rights has no chooser. */
+    /** Stores who chose the dead-letter topic, unless the choice needed no permission. */
     private void sign(SettingChange change, Caller chooser) {
         if (chooser.gatekeeper().isEnforcing() && topics.image().get().supports(Feature.DEAD_LETTER_PRINCIPAL)) {
             change.set().put(CHOOSER_KEY, chooser.identity().text());
@@ -138,7 +142,7 @@ public record DeadLetterGuard(DeadLetterTopics topics, QueueCoordination queues)
                         : refusalToRead(caller, queue, sources));
     }
 
-    /** Names no topic that the caller may not see. */
+    /** Returns an error unless the caller may read all these topics. It names no topic that the caller may not see. */
     public static Optional<Failure> refusalToRead(Caller caller, String queue, Collection<String> topics) {
         for (String topic : topics) {
             Optional<Failure> refusal = caller.refusal(Operation.READ, Resource.topic(topic));

@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The settings with which a dead-letter topic keeps the letters of a queue's topics as well as those keep the records. Pure. */
+/**
+ * Derives the settings that a dead-letter topic needs (retention, message size, remote storage) to keep records as long
+ * and as safely as the queue's source topics do. Pure.
+ */
 public final class DeadLetterRules {
     /** A restored queue starts behind its dead records, so their letters should reach the bucket before that start does. */
     private static final long UPLOAD_INTERVAL_MS_MAX = 10_000;
@@ -34,11 +37,12 @@ public final class DeadLetterRules {
     }
 
     /**
-     * What to set on a dead-letter topic that the broker manages. Nothing is ever lowered. The size has no limit of its own:
-     * a letter is larger than its record, and that may have been compressed together with others.
+     * Returns the settings to change on a dead-letter topic that the broker manages. No guarantee is ever weakened. The
+     * size limit is set to the maximum, because a dead letter is larger than its record, which may have been compressed
+     * together with others.
      *
-     * @param letters all settings of the topic, with the defaults
-     * @param sources the same of each of the queue's topics
+     * @param letters all settings of the dead-letter topic, with the defaults
+     * @param sources all settings of each of the queue's topics
      */
     static SortedMap<String, String> changes(Map<String, String> letters, List<Map<String, String>> sources) {
         SortedMap<String, String> changes = shortcomings(letters, sources);
@@ -58,7 +62,7 @@ public final class DeadLetterRules {
         return changes;
     }
 
-    /** The settings without which a letter may not fit, or be gone while its record would still be there. */
+    /** Returns the settings without which a dead letter may not fit, or may be deleted before its original. */
     static SortedMap<String, String> shortcomings(Map<String, String> letters, List<Map<String, String>> sources) {
         SortedMap<String, String> needed = new TreeMap<>();
         if (letters.getOrDefault(CLEANUP, "").contains(RetentionSettingTable.COMPACT)) {

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates dead-letter topics, and fits them to the topics of their queues. Safe for use by several threads. */
+/** Creates dead-letter topics, and adjusts their settings to match their queues' source topics. Thread-safe. */
 public record DeadLetterTopics(Supplier<ClusterImage> image, SettingSources settings, TopicChanges topics) {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterTopics.class);
 
@@ -57,7 +57,10 @@ public record DeadLetterTopics(Supplier<ClusterImage> image, SettingSources sett
         return QueueSettingTable.TAKES_DEAD_LETTERS.ofTopic(topic.configs()).orElse(false);
     }
 
-    /** For a topic that the queue starts on. A failure does not stop the queue: it shows in {@link #shortcomings}. */
+    /**
+     * Adjusts the dead-letter topic when the queue starts on a new source topic. A failure does not stop the queue: it
+     * shows in {@link #shortcomings}.
+     */
     public CompletableFuture<Void> topicAdded(String queue, String source) {
         return image.get()
                 .topic(nameOf(queue))
@@ -75,7 +78,10 @@ public record DeadLetterTopics(Supplier<ClusterImage> image, SettingSources sett
                 });
     }
 
-    /** A topic with any other name may be shared, or be its owner's choice, so its settings stay. */
+    /**
+     * Adjusts the settings of the queue's dedicated topic. A topic with any other name may be shared or deliberately
+     * configured, so it is left alone.
+     */
     private CompletableFuture<CommandReply> fit(String queue, TopicImage topic, Collection<String> sources) {
         ClusterImage now = image.get();
         Map<String, String> changes = topic.name().equals(DeadLetterRules.ownTopic(queue))
@@ -87,7 +93,9 @@ public record DeadLetterTopics(Supplier<ClusterImage> image, SettingSources sett
                 : topics.alter(topic.name(), changes, List.of(), false);
     }
 
-    /** The settings that the queue's dead-letter topic needs to keep letters as well as these topics keep records. */
+    /**
+     * Returns the settings that the dead-letter topic lacks to keep dead letters as well as these topics keep records.
+     */
     public Map<String, String> shortcomings(String queue, Collection<String> sources) {
         ClusterImage now = image.get();
         return now.topic(nameOf(queue))

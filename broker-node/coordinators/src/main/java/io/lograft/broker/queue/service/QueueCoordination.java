@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Queues, for the clients of every protocol. It knows neither members nor rights: the group's coordinator and the fronts
- * check those. No future completes exceptionally. Safe for use by several threads.
+ * The operations on queues that a broker offers to all client protocols: worker sessions, admin commands and deletion.
+ * The group coordinator checks membership, and the fronts check permissions. No future completes exceptionally.
+ * Thread-safe.
  */
 public interface QueueCoordination {
 
@@ -30,7 +31,7 @@ public interface QueueCoordination {
     /** Takes the command to the partition's leader, on whichever broker that is. Makes one attempt. */
     CompletableFuture<QueueReport> command(String queue, PartitionId partition, QueueCommand command);
 
-    /** Tells the topics that the queue has state for. */
+    /** Returns the topics for which the queue has state. */
     CompletableFuture<QueueTopics> topics(String queue);
 
     /** Deletes the queue's state for all partitions of these topics, or of all topics if there is no list. */

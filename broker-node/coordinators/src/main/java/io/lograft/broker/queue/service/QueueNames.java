@@ -10,12 +10,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Tells whether a queue exists, which only the coordinator of the group with its name knows. Safe for use by several
- * threads.
+ * Checks whether a queue exists, which only the group coordinator for that name knows. Thread-safe.
  *
- * @param coordinator finds the broker to ask
- * @param check answers at that broker, and never exceptionally. It finds no failure for a queue, UNKNOWN_GROUP for a free
- *     name, and INCONSISTENT_GROUP_PROTOCOL for a consumer group
+ * @param coordinator finds that broker
+ * @param check runs on that broker, and never completes exceptionally. It yields no failure for a queue, UNKNOWN_GROUP
+ *     for an unused name, and INCONSISTENT_GROUP_PROTOCOL for a consumer group
  */
 public record QueueNames(
         Function<String, Destination> coordinator, Function<String, CompletableFuture<Optional<Failure>>> check) {

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface QueueWorker {
 
-    /** Hears of leases that ended without a settlement. Called on the queue's loop. */
+    /** Notified of leases that ended without a settlement. Called on the queue's loop. */
     interface Listener {
         Listener NONE = (partition, offsets) -> {};
 
@@ -24,8 +24,9 @@ public interface QueueWorker {
     }
 
     /**
-     * Leases records. Completes as soon as a partition gives records or an error, and otherwise with an empty list after
-     * the demand's time. A session has one waiting call, of this method or {@link #awaitWork}: the next ends it empty.
+     * Leases records. Completes as soon as a partition yields records or an error, or with an empty list after the
+     * request's wait time. A session has at most one waiting call of this method or {@link #awaitWork}; a new one
+     * completes the old one empty.
      */
     CompletableFuture<List<Acquired>> acquire(Demand demand);
 
@@ -46,8 +47,8 @@ public interface QueueWorker {
     CompletableFuture<Settled> settle(PartitionId partition, List<Settlement> settlements);
 
     /**
-     * Takes up the leases that a former leader gave. A new leader leases nothing in its first second, to leave time for
-     * this. The answer names the offsets that could not be leased.
+     * Reclaims leases that a former leader granted. A new leader leases nothing in its first second, to leave time for
+     * this. The result lists the offsets that could not be leased.
      */
     CompletableFuture<Settled> reclaim(PartitionId partition, List<OffsetSpan> offsets);
 

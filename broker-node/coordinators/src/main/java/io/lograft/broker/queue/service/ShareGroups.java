@@ -16,8 +16,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The members of queues, and the changes of a queue that need it to have none. Calls are served at the group's
- * coordinator, and refused with NOT_COORDINATOR elsewhere. Safe for use by several threads.
+ * Handles share group heartbeats, and the creation, description, locking and deletion of queues. Calls are served at
+ * the group's coordinator, and refused with NOT_COORDINATOR elsewhere. Thread-safe.
  */
 public record ShareGroups(GroupCoordination groups, QueueCoordination queues) {
 
@@ -26,7 +26,7 @@ public record ShareGroups(GroupCoordination groups, QueueCoordination queues) {
         return change(queue, Step.CREATE);
     }
 
-    /** Refuses the name of a consumer group. */
+    /** Describes the share group. Fails if the name belongs to a consumer group. */
     public CompletableFuture<GroupReply> describe(String queue) {
         return describe(groups, queue);
     }
@@ -43,8 +43,8 @@ public record ShareGroups(GroupCoordination groups, QueueCoordination queues) {
     }
 
     /**
-     * Answers as {@link GroupRequest.ShareHeartbeat} says. A native worker asks every leader for work, so it takes no
-     * partition from Kafka's members.
+     * Handles a {@link GroupRequest.ShareHeartbeat}. A native worker polls every leader, so it takes no partition away
+     * from Kafka's members.
      */
     public CompletableFuture<GroupReply> heartbeat(
             String queue, MemberIdentity member, int epoch, Optional<List<String>> topics, WorkerKind kind) {

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Places in partitions of dead letters, to and from their messages. */
+/** Converts positions in dead-letter partitions, and redrive progress, to and from protobuf messages. */
 public final class LetterPositions {
     private LetterPositions() {}
 
@@ -33,7 +33,7 @@ public final class LetterPositions {
         return new PartitionId(TopicId.fromBytes(message.getTopicId().toByteArray()), message.getPartition());
     }
 
-    /** In the order of the messages. */
+    /** Decodes the positions by partition, in message order. */
     public static Map<PartitionId, LetterPlace> places(List<QueueLetterPosition> messages) {
         Map<PartitionId, LetterPlace> places = new LinkedHashMap<>();
         messages.forEach(message -> places.put(partition(message), place(message)));
@@ -47,7 +47,7 @@ public final class LetterPositions {
         return message.build();
     }
 
-    /** In the order of the messages. */
+    /** Decodes the redrive progress by partition, in message order. */
     public static Map<PartitionId, LetterProgress> progress(List<QueueLetterPosition> messages) {
         Map<PartitionId, LetterProgress> all = new LinkedHashMap<>();
         for (QueueLetterPosition message : messages) {

@@ -34,8 +34,9 @@ import java.util.OptionalInt;
 import java.util.function.Function;
 
 /**
- * The fenced store of one partition of {@code __share_group_state}. Each load or reset gives the state a new fence, and
- * a write counts only under the newest. Every answer waits until all that was decided before it is committed.
+ * Stores queue state in one partition of {@code __share_group_state}, like a shard of Kafka's share coordinator. Each
+ * load or reset issues a new fencing token, and only writes with the newest one are accepted. Every response waits
+ * until all earlier changes are committed.
  *
  * <p>Owned by: the shard's loop.
  */
@@ -58,10 +59,13 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
         /** Tells the leader that this state exists. The message may be lost. */
         void remind(QueueLogKey key);
 
-        /** The same for all partitions of a queue's topic, also those without state. */
+        /**
+         * Notifies the leaders of all partitions of a queue's topic, including those without state. The messages may be
+         * lost.
+         */
         void remindOfTopic(String queue, String topic);
 
-        /** Changes when the topic is recreated, or gets a partition or a leader. */
+        /** Returns a fingerprint that changes when the topic is recreated, or gets a new partition or leader. */
         long stampOf(String topic);
     }
 
@@ -84,7 +88,7 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
     private long remindAtMs;
     private long remindAllAtMs;
 
-    /** Of the queues' topics, at the last reminder. */
+    /** The fingerprints of the queues' topics at the last reminder. */
     private Map<String, Long> stamps = Map.of();
 
     public QueueStateShard(Deletions deletions, PartitionLeaders leaders) {
@@ -119,7 +123,7 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
         stored.orphans().forEach(pagesKey -> removePages(pagesKey, turn));
     }
 
-    /** Of each partition that a queue has started on, or has redriven letters from. */
+    /** Returns the start offset of each partition that a queue has started on, or has redriven dead letters from. */
     public List<Start> starts(Function<String, Optional<TopicId>> topicByName) {
         List<Start> starts = new ArrayList<>();
         stored.heads().forEach((key, head) -> {

@@ -9,13 +9,19 @@ import io.lograft.proto.v1.AskAboutQueueResponse;
 import io.lograft.wire.ErrorCodes;
 import java.util.HexFormat;
 
-/** How the coordinators' runtime routes and refuses the questions to the store. */
+/**
+ * Routes requests for stored queue state to a partition of {@code __share_group_state}, and builds their error
+ * responses for the coordinator runtime.
+ */
 public final class StoreQuestions implements CoordinatorKind<AskAboutQueueRequest, AskAboutQueueResponse> {
     public static final StoreQuestions KIND = new StoreQuestions();
 
     private StoreQuestions() {}
 
-    /** Decides the store's partition. The partitions of one queue are spread, so that they share no fsync's wait. */
+    /**
+     * Returns the key that selects the store's partition. One queue's partitions are spread, so that they do not wait
+     * for the same fsync.
+     */
     public static String keyOf(AskAboutQueueRequest request) {
         return request.getTopicId().isEmpty()
                 ? request.getQueue()

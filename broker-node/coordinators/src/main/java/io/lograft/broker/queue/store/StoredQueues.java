@@ -17,7 +17,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The live records of one partition of {@code __share_group_state}. They change only by {@link #apply}. */
+/**
+ * An in-memory index of the live records of one {@code __share_group_state} partition. It changes only through
+ * {@link #apply}.
+ */
 final class StoredQueues {
     private final Map<QueueLogKey, QueueHeadValue> heads = new LinkedHashMap<>();
 

@@ -6,8 +6,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Collects items from any thread, and hands all that arrive in one turn of a loop on together. So a busy broker batches
- * without a timer, and an idle one does not wait.
+ * Collects items from any thread, and delivers all that arrive in one event loop iteration as a batch. So a busy broker
+ * batches without a timer, and an idle one does not wait.
  */
 final class Gatherer<T> {
     private final Executor loop;

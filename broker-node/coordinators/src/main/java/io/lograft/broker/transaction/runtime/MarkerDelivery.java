@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends each marker until its participant has committed it, or no longer exists. Safe for use by several threads.
+ * Sends transaction markers to partitions and groups, and retries each until it is committed or its target no longer
+ * exists. Thread-safe.
  */
 final class MarkerDelivery implements TransactionCore.Markers {
     private static final Logger LOG = LoggerFactory.getLogger(MarkerDelivery.class);

@@ -25,10 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/**
- * Hands the questions that reach this broker to its coordinators, partitions and groups. Safe for use by several
- * threads.
- */
+/** Dispatches inter-broker transaction requests to this broker's coordinators, partitions and groups. Thread-safe. */
 final class PeerAnswers {
     private final Function<TransactionRequest, CompletableFuture<TransactionReply>> coordinators;
     private final PartitionRegistry partitions;
@@ -45,7 +42,7 @@ final class PeerAnswers {
         this.groups = groups;
     }
 
-    /** Answers each question once, with its index, on any thread. */
+    /** Handles the requests, and reports each reply once, with its index, on any thread. */
     void answer(List<PeerQuestion> questions, BiConsumer<Integer, TransactionReply> answers) {
         addTogether(questions);
         for (int i = 0; i < questions.size(); i++) {
@@ -55,8 +52,8 @@ final class PeerAnswers {
     }
 
     /**
-     * Adds the partitions of one transaction with one record instead of one each. The answer is not needed: the
-     * questions follow, and each finds its partition added or meets the same refusal.
+     * Adds all partitions of one transaction with a single record. The reply is ignored: the individual requests
+     * follow, and each finds its partition added or gets the same error.
      */
     private void addTogether(List<PeerQuestion> questions) {
         Map<Adder, List<Participant>> adds = new LinkedHashMap<>();

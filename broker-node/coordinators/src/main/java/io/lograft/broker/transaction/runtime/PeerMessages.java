@@ -16,7 +16,9 @@ import io.lograft.wire.WireBytes;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The questions and answers between brokers, as messages; see {@code transaction_peer.proto}. */
+/**
+ * Converts inter-broker transaction requests and responses to and from protobuf; see {@code transaction_peer.proto}.
+ */
 final class PeerMessages {
     private PeerMessages() {}
 

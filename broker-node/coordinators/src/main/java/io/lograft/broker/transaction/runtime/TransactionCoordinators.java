@@ -37,7 +37,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * All transaction coordinators of this broker, and its link to those of the others. Safe for use by several threads.
+ * Runs the transaction coordinator shards of this broker, and routes requests to those on other brokers. Thread-safe.
  */
 public final class TransactionCoordinators {
     private final Cluster cluster;
@@ -63,10 +63,10 @@ public final class TransactionCoordinators {
             CoordinatorTopic groupTopic) {}
 
     /**
-     * The parts of this broker.
+     * The local components that the coordinators use.
      *
-     * @param port by which its partitions ask coordinators
-     * @param isClockSound false while nothing may be forgotten for its age
+     * @param port through which local partitions query coordinators
+     * @param isClockSound false while the wall clock is unreliable, so that nothing may expire
      */
     public record Local(
             PartitionRegistry partitions,
@@ -75,7 +75,10 @@ public final class TransactionCoordinators {
             EventLoopGroup loops,
             BooleanSupplier isClockSound) {}
 
-    /** Makes the coordinators and connects them to partitions and groups. Before the broker has its first replica. */
+    /**
+     * Creates the coordinators, and connects them to partitions and groups. Call it before the broker has its first
+     * replica.
+     */
     public static TransactionCoordinators attach(Cluster cluster, Local local, TransactionSettings settings) {
         TransactionCoordinators made = new TransactionCoordinators(cluster, local, settings);
         local.partitions().watch(made.runtime);
@@ -135,7 +138,7 @@ public final class TransactionCoordinators {
         return cluster.topic();
     }
 
-    /** Decides about a request whose id is coordinated here, or refuses it. */
+    /** Handles a request for a transactional id that this broker coordinates, or refuses it. */
     public CompletableFuture<TransactionReply> handle(TransactionRequest request) {
         return runtime.handleAsOfNow(request, new CompletableFuture<>());
     }

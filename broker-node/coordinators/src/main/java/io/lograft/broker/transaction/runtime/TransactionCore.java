@@ -23,7 +23,10 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** A {@link TransactionShard} with its codec, as the coordinator runtime drives it. Owned by: the shard's loop. */
+/**
+ * Adapts the pure {@link TransactionShard} to the coordinator runtime: encodes its records, and carries out its
+ * effects. Owned by: the shard's loop.
+ */
 public final class TransactionCore implements ShardCore<TransactionRequest, TransactionReply> {
     /** How the runtime routes and refuses the requests of transactions. */
     public static final CoordinatorKind<TransactionRequest, TransactionReply> KIND = new CoordinatorKind<>() {

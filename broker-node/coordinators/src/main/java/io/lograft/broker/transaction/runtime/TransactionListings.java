@@ -16,9 +16,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiFunction;
 
 /**
- * Lists transactional ids in steps, each of which takes one slice from every shard. Scans of all ids take turns: one
- * step runs at a time, and each user has one scan under way. Other listings do not wait for them. Safe for use by
- * several threads.
+ * Lists transactional ids in steps, each of which reads one slice from every shard. Full scans are throttled: one step
+ * runs at a time, and each user has one scan running. Indexed listings do not wait for them. Thread-safe.
  */
 final class TransactionListings {
     static final int LISTED_MAX = 100_000;
@@ -26,14 +25,14 @@ final class TransactionListings {
 
     private final BiFunction<TransactionSearch, String, CompletableFuture<List<Slice>>> slicesAfter;
     private final FifoByteBudget turn = new FifoByteBudget(1);
-    /** By user; the first of each is under way. Guarded by this object's monitor. */
+    /** The full scans by user; the first of each is running. Guarded by this object's monitor. */
     private final Map<String, ArrayDeque<Listing>> scans = new HashMap<>();
 
     TransactionListings(BiFunction<TransactionSearch, String, CompletableFuture<List<Slice>>> slicesAfter) {
         this.slicesAfter = slicesAfter;
     }
 
-    /** Sorted by id. Fails with an IllegalArgumentException if the search finds too many. */
+    /** Returns the matching ids, sorted. Fails with an IllegalArgumentException if there are too many. */
     CompletableFuture<List<TransactionOverview>> list(String user, TransactionSearch search) {
         Listing listing = new Listing(search);
         if (!search.isScan()) {
@@ -68,7 +67,7 @@ final class TransactionListings {
         return Optional.ofNullable(own.peekFirst());
     }
 
-    /** Its steps follow each other, on any thread. */
+    /** One listing in progress. Its steps run sequentially, on any thread. */
     private final class Listing {
         private final TransactionSearch search;
         private final List<TransactionOverview> found = new ArrayList<>();

@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Serves other brokers' questions about transactions. Safe for use by several threads. */
+/** The gRPC service that handles other brokers' requests about transactions. Thread-safe. */
 final class TransactionPeerApi extends TransactionPeerServiceGrpc.TransactionPeerServiceImplBase {
     private final PeerAnswers local;
     private final EventLoop loop;

@@ -18,8 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Takes questions to the broker that can answer them, in one call for each broker and turn of the loop. Those for this
- * broker do not touch the network. Safe for use by several threads.
+ * Sends transaction requests and markers to the responsible broker, batched into one call per broker and loop
+ * iteration. Local requests bypass the network. Thread-safe.
  */
 final class TransactionPeers {
     /** Keeps a call far below gRPC's limit, even with the longest transactional ids. */

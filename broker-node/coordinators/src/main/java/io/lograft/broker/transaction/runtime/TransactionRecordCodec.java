@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The records of {@code __transaction_state} as keys and values; see {@code transaction_log.proto}. */
+/** Encodes and decodes the keys and values of {@code __transaction_state}; see {@code transaction_log.proto}. */
 public final class TransactionRecordCodec {
     private TransactionRecordCodec() {}
 

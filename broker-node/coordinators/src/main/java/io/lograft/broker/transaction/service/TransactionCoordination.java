@@ -37,9 +37,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Transactions, for the clients of every protocol. Requests about a transactional id must reach its coordinator, which
- * {@link #find} names; other brokers refuse them with NOT_COORDINATOR. Rights are checked by the fronts. The futures do
- * not fail unless a method says so. Safe for use by several threads.
+ * The entry point to transactions for all client protocols. Requests about a transactional id must reach its
+ * coordinator, which {@link #find} returns; other brokers refuse them with NOT_COORDINATOR. The fronts check
+ * permissions. The futures do not fail unless a method says so. Thread-safe.
  */
 public final class TransactionCoordination {
     private final TransactionCoordinators coordinators;
@@ -58,7 +58,7 @@ public final class TransactionCoordination {
             return producer.openOffset();
         }
 
-        /** By the wall clock. */
+        /** Returns the wall-clock time at which the transaction opened. */
         public long openedAtMs() {
             return producer.openedMs();
         }
@@ -140,20 +140,23 @@ public final class TransactionCoordination {
                         : CompletableFuture.completedFuture(forGroupClient((Refused) reply)));
     }
 
-    /** Trouble with the transaction's coordinator must not send the client looking for another one of the group. */
+    /**
+     * Maps the transaction coordinator's retriable errors to BUSY, so that the client does not look for a new group
+     * coordinator.
+     */
     private static GroupReply forGroupClient(Refused refused) {
         return new GroupReply.Refused(
                 refused.code().isRetriable() ? ErrorCode.BUSY : refused.code(), refused.message());
     }
 
-    /** Answers with {@code Described} or {@code Refused}. */
+    /** Describes a transactional id. The reply is {@code Described} or {@code Refused}. */
     public CompletableFuture<TransactionReply> describe(String transactionalId) {
         return handle(new TransactionRequest.Describe(transactionalId));
     }
 
     /**
-     * The ids that are coordinated here and that the search wants, sorted. Fails if not all of them can be told now, and
-     * with an IllegalArgumentException if they are too many.
+     * Lists the matching ids that this broker coordinates, sorted. Fails rather than return an incomplete list, and
+     * with an IllegalArgumentException if there are too many.
      */
     public CompletableFuture<List<TransactionOverview>> list(String user, TransactionSearch search) {
         return coordinators.list(user, search);

@@ -32,10 +32,16 @@ import javax.net.ssl.SSLSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A broker's own certificate, and whom those of others stand for. Safe for use by several threads. */
+/**
+ * Holds and reloads a broker's TLS certificates, and maps the certificates of clients and other brokers to identities.
+ * Thread-safe.
+ */
 public final class BrokerCertificates {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerCertificates.class);
-    /** A connection may stay open for months, in which its certificate comes near its end. */
+    /**
+     * How long a certificate check is cached. A connection may stay open for months, while its certificate nears
+     * expiry.
+     */
     private static final Duration JUDGEMENT_LIFE = Duration.ofHours(1);
 
     private static final long USERS_LOG_MS = 3_600_000;
@@ -89,7 +95,7 @@ public final class BrokerCertificates {
         return publicFiles.pair();
     }
 
-    /** What an operator must know if {@code ca.crt} has an authority of their own and no rules name its users. */
+    /** Returns a warning if {@code ca.crt} contains a custom CA and no principal mapping rules are set. */
     public Optional<String> adviceOnNames() {
         return authorityWithoutRules()
                 .map(authority -> "users with a certificate of " + authority
@@ -98,7 +104,7 @@ public final class BrokerCertificates {
                         + CHOOSE_NAMES);
     }
 
-    /** Why the metadata version must not be raised yet: this broker would then know its users by other names. */
+    /** Returns why the metadata version must not be raised yet, if that would change the names of certificate users. */
     public Optional<String> upgradeObstacle() {
         return authorityWithoutRules()
                 .filter(any -> keepsCommonNames())
@@ -128,7 +134,7 @@ public final class BrokerCertificates {
                 && !image.get().supports(Feature.CERTIFICATE_SUBJECTS);
     }
 
-    /** Empty where the other side has shown no certificate. */
+    /** Returns the peer's certificate chain, which is empty if it presented none. */
     public static List<X509Certificate> chainOf(SSLSession session) {
         try {
             return Stream.of(session.getPeerCertificates())
@@ -140,11 +146,11 @@ public final class BrokerCertificates {
     }
 
     /**
-     * Whose a chain is. Only the authority of {@code lograft security} signs for this cluster alone, so only its users
-     * are known by their common name. Those of other authorities are named by {@link SubjectNames}, but see {@link
-     * #keepsCommonNames}.
+     * Verifies a chain and returns its identity. Only the CA of {@code lograft security} signs for this cluster alone,
+     * so only its users are named by their common name. Those of other CAs are named by {@link SubjectNames}, but see
+     * {@link #keepsCommonNames}.
      *
-     * @throws CertificateException with the cause, where the chain proves no identity
+     * @throws CertificateException with the cause, if the chain proves no identity
      */
     public Identity identify(List<X509Certificate> chain, String host) throws CertificateException {
         if (chain.isEmpty()) {
@@ -172,11 +178,11 @@ public final class BrokerCertificates {
     }
 
     /**
-     * The same for a session, with {@link RefusedException}. A connection keeps its name, so a user whose name depends
-     * on the metadata version has to try again until the first metadata have come.
+     * Returns the identity of a TLS session, or throws {@link RefusedException}. A connection keeps its user name, so a
+     * user whose name depends on the metadata version must retry until the first metadata has arrived.
      */
     public Identity identify(SSLSession session, String host) {
-        // Asked first, as the metadata may come between the two steps.
+        // Checked first, because the metadata may arrive between the two steps.
         Optional<Failure> lackOfMetadata = Gatekeeper.lackOfMetadata(image.get());
         try {
             List<X509Certificate> chain = chainOf(session);
@@ -206,8 +212,8 @@ public final class BrokerCertificates {
     }
 
     /**
-     * Whose a session is by now; empty where its certificate counts no longer. Checks signatures only after a reload,
-     * and once an hour.
+     * Returns the current identity of a session, or empty if its certificate is no longer valid. Checks signatures only
+     * after a reload, and once an hour.
      */
     public Optional<Identity> holder(SSLSession session) {
         record Judged(TlsFiles.Content by, Instant until, Identity holder) {}
@@ -235,7 +241,7 @@ public final class BrokerCertificates {
         }
     }
 
-    /** Of the certificate that expires first: the broker's own, an authority behind it, or the public one. */
+    /** Returns the earliest expiry of the broker's certificate, its CAs and the public certificate. */
     public Instant expiry() {
         Instant own = ownExpiry();
         return publicExpiry().filter(own::isAfter).orElse(own);
@@ -270,7 +276,7 @@ public final class BrokerCertificates {
                 .collect(Collectors.joining("; "));
     }
 
-    /** A renewal does not help against the end of an authority. */
+    /** Warns about expiring CAs, for which renewing the broker's certificate does not help. */
     private String authorityNote() {
         TlsFiles.Content now = content();
         return Stream.concat(
@@ -300,11 +306,14 @@ public final class BrokerCertificates {
         return reloadFailures.doubleValue();
     }
 
-    /** Takes renewed files, and logs the note when it changes, which that about expiry does daily. Reads from disk. */
+    /**
+     * Reloads changed certificate files from disk. Logs the warning whenever its text changes, which happens daily for
+     * an expiry.
+     */
     public synchronized void look() {
         String trouble =
                 Stream.of(reloadOwn(), reloadPublic()).flatMap(Optional::stream).collect(Collectors.joining("; "));
-        // Files that are being copied fit each other by the next look.
+        // An error counts only if it persists, because files that are being copied will match by the next tick.
         String lasting = trouble.equals(lastTrouble) ? trouble : "";
         lastTrouble = trouble;
         if (!lasting.isEmpty() && reloadTrouble.isEmpty()) {
@@ -328,7 +337,7 @@ public final class BrokerCertificates {
         }
     }
 
-    /** Returns the trouble, if there is any. */
+    /** Reloads the broker's certificate files, and returns the error, if any. */
     private Optional<String> reloadOwn() {
         try {
             if (files.reload()) {

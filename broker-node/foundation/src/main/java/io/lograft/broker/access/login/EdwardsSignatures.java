@@ -28,7 +28,10 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 
-/** Adds EdDSA (RFC 8037) to Nimbus's verifiers by the JDK's implementation. Nimbus's own needs Google Tink. */
+/**
+ * Verifies the EdDSA signatures (RFC 8037) of OAuth tokens for the Nimbus library, using the JDK. Nimbus's own
+ * implementation needs Google Tink.
+ */
 final class EdwardsSignatures extends DefaultJWSVerifierFactory {
     private static final String ALGORITHM = "EdDSA";
 

@@ -11,12 +11,12 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * A broker's side of Kerberos: its keys, and its rules for names. A broker only accepts tickets, so it never asks the KDC
- * and renews nothing. Safe for use by several threads.
+ * The broker's side of Kerberos authentication: its keytab, and its rules for mapping principals to users. A broker
+ * only accepts tickets, so it never contacts the KDC and renews nothing. Thread-safe.
  */
 public final class Kerberos {
     /**
-     * What stays the same while the broker runs.
+     * The Kerberos settings that are fixed while the broker runs.
      *
      * @param service the first component of the broker's principals
      * @param defaultRealm empty for the realm of the first such principal in the keytab
@@ -29,7 +29,9 @@ public final class Kerberos {
     private final LoginQueue<Step> queue;
     private volatile Keytab keytab;
 
-    /** Throws IllegalArgumentException as {@link #use} does. Tickets are opened on the worker. */
+    /**
+     * Creates an acceptor that decrypts tickets on the worker. Throws IllegalArgumentException as {@link #use} does.
+     */
     public Kerberos(Settings settings, Keytab first, Executor worker) {
         service = settings.service();
         names = settings.names();
@@ -39,12 +41,15 @@ public final class Kerberos {
                 settings.defaultRealm().orElseGet(() -> ownIn(first).getFirst().realm());
     }
 
-    /** True for a frame that begins as a client's first message does. No request of Kafka's protocol begins so. */
+    /** Returns whether a frame starts like a client's first GSSAPI message. No Kafka request starts that way. */
     public static boolean beginsTicket(ByteBuffer frame) {
         return TicketLabel.beginsTicket(frame);
     }
 
-    /** Takes new keys. Throws IllegalArgumentException, whose message continues the file's name, if none is the service's. */
+    /**
+     * Replaces the keytab. Throws IllegalArgumentException if it has no key for the service. The message is worded to
+     * follow the file name.
+     */
     public void use(Keytab renewed) {
         if (ownIn(renewed).isEmpty()) {
             throw new IllegalArgumentException("has no key of a principal " + service
@@ -102,7 +107,10 @@ public final class Kerberos {
         return Names.checkUser(names.userOf(principal, defaultRealm));
     }
 
-    /** Runs a step on the worker. No two steps share their outcome, as each ticket may be shown only once. */
+    /**
+     * Runs a step on the worker. Results are never shared between steps, because each ticket may be presented only
+     * once.
+     */
     CompletableFuture<Step> check(String host, Supplier<Step> step) {
         return queue.check(Logins.randomText(), host, step);
     }

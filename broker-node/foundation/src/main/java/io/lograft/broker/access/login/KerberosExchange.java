@@ -20,9 +20,10 @@ import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 
 /**
- * GSSAPI as RFC 4752 has it, by the JDK. The client sends its ticket, an empty message, and its choice of protection.
- * Kafka's protocol wraps no later traffic, so only authentication is offered. The steps run on the broker's worker for
- * passwords, one after the other.
+ * The server side of one SASL GSSAPI (Kerberos) exchange, as in RFC 4752, using the JDK.
+ *
+ * <p>The client sends its ticket, an empty message, and its choice of protection. The Kafka protocol wraps no later
+ * traffic, so only authentication is offered. The steps run in order on the broker's password worker.
  */
 final class KerberosExchange implements SaslExchange {
     private final Kerberos kerberos;

@@ -7,8 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The keys in a keytab file, of the format 0x502 that MIT, Heimdal and Active Directory's ktpass write. The JDK reads
- * such files too, but does not tell what is in them, which a broker needs in order to name a fault. Immutable and pure.
+ * The keys in a Kerberos keytab file, in the format 0x502 that MIT, Heimdal and Active Directory's ktpass write. The
+ * JDK reads such files too, but does not list their contents, which the broker needs to diagnose failures. Immutable
+ * and pure.
  */
 public final class Keytab {
     private static final short FORMAT = 0x502;
@@ -32,7 +33,7 @@ public final class Keytab {
         this.keys = List.copyOf(keys);
     }
 
-    /** Throws IllegalArgumentException, whose message continues the file's name. */
+    /** Parses a keytab. Throws IllegalArgumentException with a message that is worded to follow the file name. */
     public static Keytab parse(byte[] file) {
         ByteBuffer rest = ByteBuffer.wrap(file);
         if (rest.remaining() < Short.BYTES || rest.getShort() != FORMAT) {

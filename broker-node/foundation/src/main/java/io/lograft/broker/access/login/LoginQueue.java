@@ -9,10 +9,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * The queue in front of a slow check. One host cannot fill it, and calls that show the same share a place. Safe for use
- * by several threads.
+ * A bounded queue for slow credential checks, such as password hashing. One host cannot fill it, and calls with the
+ * same credentials share one check. Thread-safe.
  *
- * @param <T> the outcome of a check
+ * @param <T> the result of a check
  */
 final class LoginQueue<T> {
     static final int OF_HOST_MAX = 32;
@@ -28,7 +28,10 @@ final class LoginQueue<T> {
         this.worker = worker;
     }
 
-    /** Throws {@link RefusedException} with BUSY where there is no place. */
+    /**
+     * Queues a check, or joins a pending one with the same key. Throws {@link RefusedException} with BUSY if the queue
+     * is full.
+     */
     synchronized CompletableFuture<T> check(String key, String host, Supplier<T> slowly) {
         waiting.values().removeIf(each -> each.outcome().isDone());
         if (!waiting.containsKey(key)) {

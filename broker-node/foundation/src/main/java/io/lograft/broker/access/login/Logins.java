@@ -21,8 +21,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Signs users in, for all protocols. Passwords and tokens are checked on workers, and what has passed is remembered, as
- * gRPC and HTTP show it with every call. Refusals are {@link RefusedException}s. Safe for use by several threads.
+ * Authenticates users by password or token, for all protocols. The checks run on worker threads. Successes are cached,
+ * because gRPC and HTTP send the credentials with every call. Failures are {@link RefusedException}s. Thread-safe.
  */
 public final class Logins {
     static final String WRONG = "the user's name or the password is wrong";
@@ -40,10 +40,10 @@ public final class Logins {
     private final LoginQueue<Identity> forTokens;
     private final Executor afterFailure;
     private final byte[] secret = randomText().getBytes(StandardCharsets.UTF_8);
-    /** By a keyed hash, so that the heap keeps no password. */
+    /** Successful logins, indexed by an HMAC of the credentials so that no password stays on the heap. */
     private final Map<String, Passed> passed = new ConcurrentHashMap<>();
 
-    /** Refuses without a delay. */
+    /** Creates an authenticator that reports failures without a delay. */
     public Logins(Gatekeeper gatekeeper, Optional<Tokens> tokens, Executor passwordWorker, Executor tokenWorker) {
         this(gatekeeper, tokens, passwordWorker, tokenWorker, Runnable::run);
     }
@@ -81,7 +81,10 @@ public final class Logins {
         return tokens.isPresent();
     }
 
-    /** The end of every sign-in: lets in whom the steps have found unless they are blocked, and tells the audit. */
+    /**
+     * Completes an authentication: accepts the identity that the steps produce unless it is blocked, and audits the
+     * result.
+     */
     public CompletableFuture<Identity> admit(
             String protocol, String host, Supplier<CompletableFuture<Identity>> steps) {
         return CompletableFuture.completedFuture(steps)
@@ -99,7 +102,7 @@ public final class Logins {
                 });
     }
 
-    /** Tells the audit. */
+    /** Audits a failed authentication, unless the broker merely has no metadata yet. */
     public void failed(String protocol, String host, Failure why) {
         if (!gatekeeper.lackOfMetadata().equals(Optional.of(why))) {
             gatekeeper
@@ -115,14 +118,14 @@ public final class Logins {
     }
 
     /**
-     * False for no header {@code authorization}, and where plaintext is served: it may be meant for a proxy in front
-     * then.
+     * Returns whether to authenticate by the {@code authorization} header. It is ignored on a permitted plaintext
+     * connection, where it may be meant for a proxy.
      */
     public boolean isMeant(String header, boolean isEncrypted) {
         return header != null && (isEncrypted || gatekeeper.isEnforcing());
     }
 
-    /** By that header. */
+    /** Authenticates by a Basic or Bearer {@code authorization} header. */
     public CompletableFuture<Identity> byHeader(String header, boolean isEncrypted, String host) {
         if (!isEncrypted) {
             throw RefusedException.unauthenticated("passwords and tokens are accepted only over TLS");
@@ -141,7 +144,7 @@ public final class Logins {
         return slowToFail(byPassword(basic[0], basic[1], host));
     }
 
-    /** The same outcome, but a failure comes after the delay, which slows guessing down. No thread waits meanwhile. */
+    /** Delays a failed result to slow down guessing, without blocking a thread. */
     public <T> CompletableFuture<T> slowToFail(CompletableFuture<T> signIn) {
         return signIn.exceptionallyComposeAsync(CompletableFuture::failedFuture, afterFailure);
     }
@@ -156,7 +159,7 @@ public final class Logins {
 
     CompletableFuture<Identity> byPassword(String user, String password, String host) {
         return check(forPasswords, "password " + user.length() + " " + user + password, host, () -> {
-            // Each kind is tried for every name, so that the time does not tell who exists.
+            // Every mechanism is tried for every name, so that timing does not reveal which users exist.
             for (Scram scram : Scram.values()) {
                 StoredPassword stored = passwordOrDecoy(user, scram);
                 if (stored.isOf(password)) {
@@ -177,7 +180,10 @@ public final class Logins {
         return check(forTokens, "token " + token, host, () -> issuer.identify(token, host));
     }
 
-    /** For an unknown user one that no password fits, with the same salt each time. */
+    /**
+     * Returns the stored password. An unknown user gets a decoy that matches no password, and has the same salt each
+     * time.
+     */
     StoredPassword passwordOrDecoy(String user, Scram scram) {
         gatekeeper.lackOfMetadata().ifPresent(RefusedException::raise);
         StoredPassword decoy = StoredPassword.of(

@@ -41,7 +41,7 @@ public final class Mechanisms {
     private final SignInWarnings warnings;
     private final PlaintextUsers plaintextUsers;
 
-    /** Without Kerberos, and over TLS only. */
+    /** Offers the mechanisms other than Kerberos, over TLS only. */
     public Mechanisms(Logins logins) {
         this(logins, Optional.empty(), Set.copyOf(ALL), PlaintextSasl.NOWHERE);
     }
@@ -120,14 +120,14 @@ public final class Mechanisms {
         return Failure.unauthenticated(why);
     }
 
-    /** Others can take over a connection without TLS, so no super user gets one. */
+    /** Rejects a super user without TLS, because such a connection can be hijacked. */
     public Optional<Failure> refusalOf(Identity who, Way way) {
         return !way.isEncrypted() && logins.gatekeeper().rights().isSuperUser(who)
                 ? Optional.of(Failure.unauthenticated(who.principal() + " is among super.users, and so needs TLS"))
                 : Optional.empty();
     }
 
-    /** RFC 4616. */
+    /** Authenticates a PLAIN message (RFC 4616). */
     private CompletableFuture<Step> plain(String message, String host) {
         String[] parts = message.split("\0", -1);
         if (parts.length != 3 || !(parts[0].isEmpty() || parts[0].equals(parts[1]))) {
@@ -136,7 +136,7 @@ public final class Mechanisms {
         return logins.byPassword(parts[1], parts[2], host).thenApply(Step::done);
     }
 
-    /** RFC 7628. The token alone says who it is. */
+    /** Authenticates an OAUTHBEARER message (RFC 7628). The identity comes from the token alone. */
     private CompletableFuture<Step> bearer(String message, String host) {
         String start = "auth=Bearer ";
         String token = Stream.of(message.split("\1", -1))

@@ -3,9 +3,9 @@ package io.lograft.broker.access.login;
 import java.util.Set;
 
 /**
- * Where and how clients may sign in without TLS.
+ * The listeners and mechanisms with which SASL is allowed without TLS.
  *
- * @param listeners the numbers of Kafka listeners, from 0
+ * @param listeners the indexes of Kafka listeners, from 0
  */
 public record PlaintextSasl(Set<Integer> listeners, Set<String> mechanisms) {
     public static final PlaintextSasl NOWHERE = new PlaintextSasl(Set.of(), Set.of());

@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Who signs in without TLS. A client is remembered for an hour after its last connection, so that the list also shows
- * jobs that run now and then. Safe for use by several threads.
+ * Tracks the users who authenticate with SASL without TLS. A client stays listed for an hour after its last connection,
+ * so that occasional jobs appear too. Thread-safe.
  */
 public final class PlaintextUsers {
     static final long REMEMBERED_MS = 3_600_000;
 
-    /** Of clients that have left. The broker's limit on connections bounds the others. */
+    /** The most disconnected clients to list. The broker's connection limit bounds the connected ones. */
     private static final int REMEMBERED_MAX = 1_000;
 
     /** A user at one address, with the number of connections that are open now. */
@@ -50,7 +50,7 @@ public final class PlaintextUsers {
         }
     }
 
-    /** By user and host. */
+    /** Returns the entries, sorted by user and host. */
     public synchronized List<Entry> list() {
         long nowMs = clock.nowMs();
         leftMs.values().removeIf(ms -> ms <= nowMs - REMEMBERED_MS);

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The server's side of one sign-in by SASL. Steps come one after the other; refusals are {@link RefusedException}s. */
+/** The server side of one SASL authentication. Its steps run one at a time. Failures are {@link RefusedException}s. */
 public interface SaslExchange {
     /**
-     * The outcome of one message.
+     * The result of processing one client message.
      *
-     * @param answer empty where the mechanism has none, which differs from an answer without bytes
-     * @param identity the client's, after the last message
+     * @param answer empty if the mechanism sends no response, which differs from a response of zero bytes
+     * @param identity the client's identity, after the last message
      */
     record Step(Optional<ByteBuffer> answer, Optional<Identity> identity) {
         static Step ofText(String answer, Optional<Identity> identity) {
@@ -28,7 +28,7 @@ public interface SaslExchange {
 
     CompletableFuture<Step> next(byte[] message);
 
-    /** What the audit log says about a completed sign-in beside the user, as names and values in turn. */
+    /** Returns extra audit log fields for a completed authentication, as alternating names and values. */
     default List<String> details() {
         return List.of();
     }

@@ -11,7 +11,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** SCRAM as RFC 5802 has it, without channel binding. An unknown user fails where a wrong password does. Pure. */
+/**
+ * The server side of one SASL SCRAM exchange, as in RFC 5802, without channel binding. An unknown user fails at the
+ * same step as a wrong password. Pure.
+ */
 final class ScramExchange implements SaslExchange {
     private static final Pattern FIRST =
             Pattern.compile("(?<head>[ny],(?:a=(?<as>[^,]*))?,)(?<bare>n=(?<user>[^,]+),r=(?<nonce>[^,]+)(?:,.*)?)");

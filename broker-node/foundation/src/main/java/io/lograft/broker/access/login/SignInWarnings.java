@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs the refused sign-ins that an operator can fix. Strangers can cause any number, so each cause is logged at most
- * once in ten seconds. The audit log has the others. Safe for use by several threads.
+ * Logs the authentication failures that an operator can fix. Unauthenticated clients can cause any number, so each
+ * cause is logged at most once in ten seconds. The audit log has the rest. Thread-safe.
  */
 final class SignInWarnings {
     private static final Logger LOG = LoggerFactory.getLogger(SignInWarnings.class);

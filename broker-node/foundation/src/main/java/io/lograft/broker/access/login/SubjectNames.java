@@ -2,7 +2,10 @@ package io.lograft.broker.access.login;
 
 import java.security.cert.CertificateException;
 
-/** Names the users whose certificates are not from the authority that {@code lograft security} creates. */
+/**
+ * Maps the subject of a client certificate to a user name, for CAs other than the one that {@code lograft security}
+ * creates.
+ */
 @FunctionalInterface
 public interface SubjectNames {
     /** As in Kafka without {@code ssl.principal.mapping.rules}. */

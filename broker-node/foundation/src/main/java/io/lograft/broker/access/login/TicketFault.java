@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Why a Kerberos ticket is refused, in words that name the remedy. Pure. */
+/** Diagnoses why a Kerberos ticket is rejected, with a message that names the fix. Pure. */
 record TicketFault(Cause cause, String reason) {
     /** What has to be fixed. */
     enum Cause {
@@ -41,7 +41,7 @@ record TicketFault(Cause cause, String reason) {
     private static final Set<Integer> WEAK_CIPHERS = Set.of(16, 23);
     private static final int PRINCIPALS_SHOWN_MAX = 5;
 
-    /** The fault that is plain before the ticket is opened. */
+    /** Returns a failure that can be detected without decrypting the ticket. */
     static Optional<TicketFault> before(TicketLabel ticket, Keytab keytab, String service) {
         String meant =
                 "the ticket is for " + TopicRules.abbreviate(ticket.server().toString());
@@ -74,7 +74,7 @@ record TicketFault(Cause cause, String reason) {
         return Optional.empty();
     }
 
-    /** Names a weak encryption type with its cures; empty for any other. */
+    /** Describes a weak encryption type and how to fix it. Empty for any other type. */
     static Optional<String> weakness(int cipher) {
         return Optional.of(cipher)
                 .filter(WEAK_CIPHERS::contains)
@@ -121,7 +121,7 @@ record TicketFault(Cause cause, String reason) {
         if (said.contains("Checksum failed")) {
             return ofWrongKey(ticket, keytab);
         }
-        // The outer causes only say that the sign-in failed, and would fill all the room.
+        // The outer causes only say that authentication failed, and would use up the length limit.
         String innermost =
                 causes.isEmpty() ? said : causes.getLast().replaceFirst(".*\\(Mechanism level: (.*)\\)", "$1");
         return new TicketFault(Cause.MALFORMED, "a message is not valid: " + TopicRules.abbreviate(innermost));

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The part of a Kerberos ticket that is not encrypted: which key opens it. Nothing in it is proved, so it serves only to
- * choose that key, and to name a fault. Pure.
+ * The unencrypted part of a Kerberos ticket, which identifies the key that decrypts it. It is not authenticated, so it
+ * is used only to choose that key and to diagnose failures. Pure.
  *
  * @param cipher the number of the encryption type
  * @param keyVersion 0 if the ticket names none
@@ -31,7 +31,7 @@ record TicketLabel(ServicePrincipal server, int cipher, int keyVersion) {
         return frame.hasRemaining() && frame.get(frame.position()) == FIRST_MESSAGE;
     }
 
-    /** Empty if the message has no ticket. */
+    /** Parses a client's first GSSAPI message. Returns empty if it has no ticket. */
     static Optional<TicketLabel> of(byte[] firstMessage) {
         try {
             ByteBuffer message = next(ByteBuffer.wrap(firstMessage), FIRST_MESSAGE);

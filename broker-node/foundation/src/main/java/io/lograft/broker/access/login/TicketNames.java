@@ -1,6 +1,6 @@
 package io.lograft.broker.access.login;
 
-/** Names the users who sign in with Kerberos. */
+/** Maps a Kerberos principal to a user name. */
 @FunctionalInterface
 public interface TicketNames {
     /**

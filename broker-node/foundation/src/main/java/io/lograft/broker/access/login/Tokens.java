@@ -29,11 +29,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Checks JSON Web Tokens by the keys that their issuer publishes. Blocks to fetch those; safe for use by several
- * threads.
+ * Validates OAuth JSON Web Tokens against their issuer's published keys (JWKS), and returns the user. Blocks while it
+ * fetches the keys. Thread-safe.
  */
 public final class Tokens {
-    /** Issuer and audience are demanded: a token for another service must not open this one. */
+    /**
+     * The validation settings. Issuer and audience are required, so that a token for another service is not accepted.
+     */
     public record Settings(URL keys, String issuer, Set<String> audiences, String userClaim) {}
 
     private static final int FETCH_MS_MAX = 3_000;

@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The users who come to this broker with a certificate that expires soon. Safe for use by several threads. */
+/** Tracks the users who connect to this broker with a certificate that expires soon. Thread-safe. */
 public final class UserCertificates {
 
-    /** A user who has not come for so long may have left, or may show a new certificate to another broker. */
+    /** Users are dropped after this absence. They may have left, or may present a new certificate to another broker. */
     private static final Duration ABSENCE_MAX = Duration.ofDays(7);
 
     private static final int USERS_MAX = 1_000;
@@ -24,7 +24,7 @@ public final class UserCertificates {
 
     private final Map<String, Sighting> byUser = new HashMap<>();
 
-    /** The certificate that a user has shown last counts. */
+    /** Records the certificate that a user has presented, replacing any earlier one. */
     synchronized void record(String user, X509Certificate certificate, Instant now) {
         if (!Certificates.expiresSoon(certificate, now)) {
             byUser.remove(user);
@@ -37,7 +37,7 @@ public final class UserCertificates {
         byUser.values().removeIf(last -> last.time().plus(ABSENCE_MAX).isBefore(now));
     }
 
-    /** The most urgent first. */
+    /** Returns the users, earliest expiry first. */
     public synchronized List<String> names() {
         return byUser.keySet().stream()
                 .sorted(Comparator.comparing((String user) -> byUser.get(user).expiry())
@@ -45,7 +45,7 @@ public final class UserCertificates {
                 .toList();
     }
 
-    /** Empty unless it is soon. */
+    /** Returns when the user's certificate expires, or empty unless that is soon. */
     public synchronized Optional<Instant> expiryOf(String user) {
         return Optional.ofNullable(byUser.get(user)).map(Sighting::expiry);
     }

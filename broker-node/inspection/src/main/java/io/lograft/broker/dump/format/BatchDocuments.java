@@ -9,7 +9,7 @@ import io.lograft.record.TransactionMarker;
 import java.util.List;
 import java.util.Optional;
 
-/** Batches, messages of the older formats, and records as documents. Pure. */
+/** Converts record batches, old-format messages and records into the output entries of {@code log dump}. Pure. */
 public final class BatchDocuments {
     private static final String BATCH = "batch";
     private static final int CONTROL_TYPE_POSITION = 2;

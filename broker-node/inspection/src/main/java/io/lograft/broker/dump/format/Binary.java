@@ -6,10 +6,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
 /**
- * Bytes as JSON can have them: as text where they are UTF-8, else in Base64.
+ * Bytes encoded for JSON output: as text if they are valid UTF-8, and otherwise in Base64.
  *
- * @param text null for null
- * @param encoding {@code utf8} or {@code base64}; null for null
+ * @param text null if the bytes are null
+ * @param encoding {@code utf8} or {@code base64}; null if the bytes are null
  */
 record Binary(String text, String encoding) {
     static Binary of(byte[] bytes) {

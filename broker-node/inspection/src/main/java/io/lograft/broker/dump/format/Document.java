@@ -6,7 +6,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** One thing that a dump shows: its kind, and a record of its fields. */
+/**
+ * One output line of {@code log dump}, such as a batch, a record or a problem: its kind and its fields, printable as
+ * text or JSON.
+ */
 public record Document(String kind, @Json.Flat Record fields) {
     /** Strings longer than this are cut in the form for people. */
     private static final int TEXT_CHARACTERS_MAX = 120;
@@ -36,8 +39,8 @@ public record Document(String kind, @Json.Flat Record fields) {
     }
 
     /**
-     * A word stays as it is; a text with blanks, quotes or control characters is put into quotes, so that lines stay
-     * lines.
+     * Truncates a long string, and quotes one with blanks, quotes or control characters, so that each entry stays on
+     * one line.
      */
     private static String quoted(String string) {
         boolean isLong = string.length() > TEXT_CHARACTERS_MAX;

@@ -8,7 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/** Records of the group log as values of a document. Pure. */
+/** Converts the records of {@code __consumer_offsets} into fields for {@code log dump}. Pure. */
 public final class GroupDocuments {
     private record Unknown() {}
 
@@ -79,7 +79,7 @@ public final class GroupDocuments {
 
     private GroupDocuments() {}
 
-    /** A record of {@code __consumer_offsets}, decoded; empty: of a kind that this version does not know. */
+    /** Converts a decoded record. An empty argument means a record type that this version does not know. */
     public static Typed group(Optional<GroupRecord> decoded) {
         if (decoded.isEmpty()) {
             return new Typed("unknown", new Unknown());

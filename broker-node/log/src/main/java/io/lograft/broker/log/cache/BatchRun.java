@@ -3,8 +3,8 @@ package io.lograft.broker.log.cache;
 import java.nio.ByteBuffer;
 
 /**
- * One or more whole batches that follow each other in a log, and are verified.
+ * One or more consecutive, verified batches of a log, as the {@link ReadCache} holds them.
  *
- * @param bytes shared by all readers, which change neither its content nor its position
+ * @param bytes shared by all readers, which must change neither its content nor its position
  */
 public record BatchRun(long baseOffset, long nextOffset, ByteBuffer bytes) {}

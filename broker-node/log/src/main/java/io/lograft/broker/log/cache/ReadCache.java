@@ -14,20 +14,20 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /**
- * Lets the readers of the same batches share one read of the file, and one verification. The batches lie in blocks
- * outside the heap, which a socket takes as they are.
+ * Caches batches read from segment files, so that their readers share one disk read and one verification. The batches
+ * are stored in off-heap blocks, which sockets send without copying.
  *
- * <p>Nothing is ever invalidated. Batches are found by their <i>origin</i>, and a reader must name another origin once
- * the same offsets may hold other bytes. What is not asked for any more is overwritten in its turn.
+ * <p>Nothing is ever invalidated. Batches are keyed by their <i>origin</i>, and a reader must use a new origin once the
+ * same offsets may hold other bytes. Unused entries are eventually overwritten.
  *
- * <p>A block is overwritten only while no {@link Loan} holds it, the least recently used one first. If all are held, a
- * read gets memory of its own on the heap, so no reader waits for another. Safe for use by several threads.
+ * <p>A block is overwritten only while no {@link Loan} holds it, least recently used first. If all are held, a read
+ * allocates heap memory, so no reader waits for another. Thread-safe.
  */
 public final class ReadCache {
     /** Kafka's clients and the SDK ask for so much of a partition by default. */
     public static final int BLOCK_BYTES = 1 << 20;
 
-    /** Each run takes at least so much of a block, which bounds the heap that is needed to find the runs. */
+    /** The least space that a range takes in a block, which bounds the heap needed to index the ranges. */
     private static final int RUN_BYTES_MIN = 4 << 10;
 
     /** Later readers go to the file again, so that the cache does not hide damage from them for long. */
@@ -37,11 +37,11 @@ public final class ReadCache {
 
     private final long blocksMax;
     private final LongSupplier clockMs;
-    /** By origin, and then by base offset. */
+    /** The cached ranges by origin, and then by base offset. */
     private final Map<Object, NavigableMap<Long, Kept>> runs = new HashMap<>();
     /** The blocks that no loan holds, the least recently used one first. */
     private final SequencedSet<Block> idle = new LinkedHashSet<>();
-    /** Takes the next runs that fit into it. Null before the first read. */
+    /** The block that is being filled. Null before the first read. */
     private Block open;
 
     private int blockCount;
@@ -65,7 +65,7 @@ public final class ReadCache {
         int holdCount;
     }
 
-    /** The memory is taken as it is needed, and is never given back. */
+    /** Creates a cache that allocates its blocks on demand, and never frees them. */
     public ReadCache(long bytesMax, LongSupplier clockMs) {
         this.blocksMax = bytesMax / BLOCK_BYTES;
         this.clockMs = clockMs;
@@ -95,7 +95,7 @@ public final class ReadCache {
         return (long) (blockCount - idle.size()) * BLOCK_BYTES;
     }
 
-    /** Null if no run has the offset. Otherwise the caller holds the run's block. */
+    /** Returns the entry that contains the offset, and holds its block. Returns null on a miss. */
     private synchronized Kept holdRun(Object origin, long offset) {
         NavigableMap<Long, Kept> ofOrigin = runs.get(origin);
         Map.Entry<Long, Kept> below = ofOrigin == null ? null : ofOrigin.floorEntry(offset);
@@ -108,7 +108,7 @@ public final class ReadCache {
         return kept;
     }
 
-    /** Null if no block has room. Otherwise the caller holds the block. */
+    /** Reserves space in a block, and holds that block. Returns null if none has room. */
     private synchronized Space holdSpace(int bytes) {
         missCount++;
         int taken = Math.max(bytes, RUN_BYTES_MIN);
@@ -128,7 +128,7 @@ public final class ReadCache {
         return new Space(block, block.unused.slice(position, bytes));
     }
 
-    /** Null if all blocks are held. The cache grows only while its oldest block is of use. */
+    /** Returns an empty block, or null if all are held. An expired block is reused before the cache grows. */
     private Block emptyBlock() {
         if (blockCount < blocksMax && (idle.isEmpty() || !hasExpired(idle.getFirst()))) {
             Block added = new Block();
@@ -153,7 +153,7 @@ public final class ReadCache {
         return clockMs.getAsLong() - kept.loadedMs() > AGE_MS_MAX;
     }
 
-    /** A run may have been loaded twice, and then the later one has replaced the earlier. */
+    /** Removes an entry from the index, unless a later load of the same range has replaced it. */
     private void forget(Kept gone) {
         runs.computeIfPresent(gone.origin(), (origin, ofOrigin) -> {
             ofOrigin.computeIfPresent(
@@ -181,18 +181,21 @@ public final class ReadCache {
         }
     }
 
-    /** The memory of one answer. The runs that it has returned stay as they are until it is closed. For one thread at a time. */
+    /**
+     * Pins the cache memory of one response. The ranges that it returns stay valid until it is closed. Used by one
+     * thread at a time.
+     */
     public final class Loan implements AutoCloseable {
         private final List<Block> held = new ArrayList<>();
 
         private Loan() {}
 
-        /** A larger load is not shared. */
+        /** Returns the size of the largest load that can be cached. */
         public int loadBytesMax() {
             return blocksMax == 0 ? Integer.MAX_VALUE : BLOCK_BYTES;
         }
 
-        /** The run with this offset, if a reader has loaded it lately. */
+        /** Returns the cached range that contains this offset, if any. */
         public Optional<BatchRun> find(Object origin, long offset) {
             Kept kept = blocksMax == 0 ? null : holdRun(origin, offset);
             if (kept == null) {
@@ -202,7 +205,7 @@ public final class ReadCache {
             return Optional.of(kept.run());
         }
 
-        /** Loads a run into a buffer of this size. Other readers find it only if that succeeds. */
+        /** Loads a range into a buffer of this size, and caches it if that succeeds. */
         public BatchRun load(Object origin, int bytes, Loading loading) throws IOException {
             Space space = blocksMax == 0 ? null : holdSpace(bytes);
             if (space == null) {
@@ -224,7 +227,7 @@ public final class ReadCache {
             branch.held.clear();
         }
 
-        /** The answer is sent or dropped, so other reads may overwrite its records. The loan can be used again. */
+        /** Releases the memory once the response is sent or dropped. The loan can then be reused. */
         @Override
         public void close() {
             if (!held.isEmpty()) {

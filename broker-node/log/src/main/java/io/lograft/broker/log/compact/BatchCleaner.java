@@ -14,19 +14,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides which records stay in each batch of a log, in the order of their offsets, and hands them to a {@link Sink}.
- * For one compaction, for one thread.
+ * Filters a log's batches during compaction, in offset order, and passes what remains to a {@link Sink}. Used for one
+ * compaction, by one thread.
  *
- * <p>A record stays if its key has none that is newer, among those that the {@link OffsetMap} covers; one without a key
- * goes. A tombstone stays until the delete horizon, which the first compaction that meets it writes into its batch. A
- * batch whose records cannot be decoded stays untouched.
+ * <p>A record is kept unless the {@link OffsetMap} has a newer one for its key. A record without a key is removed. A
+ * tombstone is kept until the delete horizon, which its first compaction writes into its batch. A batch that cannot be
+ * decoded is left unchanged.
  *
- * <p>Committed records are cleaned like any others, and aborted ones all go. A marker is a tombstone for its
- * transaction: it gets its horizon once no batch of the transaction is left.
+ * <p>Committed records are cleaned like any others, and aborted ones are removed. A marker acts as its transaction's
+ * tombstone: it gets a horizon once no batch of the transaction is left.
  *
- * <p>Offsets have no gap afterwards either (R6): for each run of batches that are gone there is one batch without
- * records, which stands for their offsets. Such a batch never spans leader epochs, so that the history of epochs can be
- * read from the batches still. A batch that a producer may retry leaves its header.
+ * <p>Offsets stay contiguous (R6): each range of removed batches is replaced by one empty batch. Such a batch never
+ * spans leader epochs, so the epoch history can still be read from the batches. A batch that a producer may retry keeps
+ * its header.
  */
 public final class BatchCleaner {
     /** Takes the cleaned batches. */
@@ -239,7 +239,7 @@ public final class BatchCleaner {
         return Math.max(tombstonesGoneBelow, markersGoneBelow);
     }
 
-    /** The same for markers alone. */
+    /** Returns the offset below which transaction markers may have been removed, or 0 if none was. */
     public long markersGoneBelow() {
         return markersGoneBelow;
     }

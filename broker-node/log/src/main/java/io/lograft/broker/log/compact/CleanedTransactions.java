@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What one compaction knows of transactions: which batches are aborted, which must leave their header, and which
- * markers are still needed. Compaction ends at the last stable offset, so every batch that is not aborted is committed.
- * For one thread.
+ * The transaction state of one compaction: which batches are aborted, which must keep their header, and which markers
+ * are still needed. Compaction ends at the last stable offset, so every batch that is not aborted is committed. Not
+ * thread-safe.
  */
 public final class CleanedTransactions {
     private final NeededBatches needed;
@@ -53,7 +53,7 @@ public final class CleanedTransactions {
         return candidate != null && candidate.getValue().covers(batch);
     }
 
-    /** Takes each batch of the dirty part, before any is cleaned. */
+    /** Records a batch of the dirty part. Called for each, before any is cleaned. */
     public void mapped(BatchHeader batch) {
         if (batch.isTransactional() && !batch.isControl() && needed.mayLoseAll(batch.producerId())) {
             newestBatches.put(batch.producerId(), batch.lastOffset());
@@ -61,8 +61,8 @@ public final class CleanedTransactions {
     }
 
     /**
-     * True if a batch has to leave its header when its records go. A header keeps its marker in the log, so of a busy
-     * transactional producer only the newest one stays.
+     * Returns true if a batch must keep its header when its records are removed. A header keeps its marker in the log,
+     * so only a busy transactional producer's newest one stays.
      */
     boolean needsHeader(BatchHeader batch) {
         if (!batch.hasProducer() || batch.isControl()) {
@@ -74,7 +74,7 @@ public final class CleanedTransactions {
                                 || batch.lastOffset() >= newestBatches.getOrDefault(batch.producerId(), -1L)));
     }
 
-    /** Takes each batch that stays, be it only as a header. */
+    /** Records a batch that is kept, even if only as a header. */
     void kept(BatchHeader batch) {
         if (batch.isTransactional() && !batch.isControl()) {
             unfinished.add(batch.producerId());

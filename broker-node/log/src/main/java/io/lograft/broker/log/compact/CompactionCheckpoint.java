@@ -18,7 +18,7 @@ public record CompactionCheckpoint(long cleanedTo, long tombstonesGoneBelow) {
 
     private static final String CRC_KEY = "crc: ";
 
-    /** Takes over the content of a file; empty if it is damaged. */
+    /** Parses a file's content, or returns empty if it is damaged. */
     public static Optional<CompactionCheckpoint> decode(byte[] content) {
         String[] lines = new String(content, StandardCharsets.ISO_8859_1).split("\n", -1);
         if (lines.length != 5) {
@@ -45,7 +45,7 @@ public record CompactionCheckpoint(long cleanedTo, long tombstonesGoneBelow) {
                 .getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    /** The same with more compacted, or more tombstones removed. */
+    /** Returns a copy that is compacted up to this offset. */
     public CompactionCheckpoint cleanedTo(long offset) {
         return new CompactionCheckpoint(offset, tombstonesGoneBelow);
     }
@@ -54,7 +54,7 @@ public record CompactionCheckpoint(long cleanedTo, long tombstonesGoneBelow) {
         return new CompactionCheckpoint(cleanedTo, Math.max(tombstonesGoneBelow, offset));
     }
 
-    /** After the log was cut to this end. */
+    /** Returns the checkpoint for the log after a truncation to this end. */
     public CompactionCheckpoint truncatedTo(long end) {
         return new CompactionCheckpoint(Math.min(cleanedTo, end), tombstonesGoneBelow);
     }

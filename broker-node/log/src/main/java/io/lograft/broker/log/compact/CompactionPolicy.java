@@ -25,7 +25,8 @@ public final class CompactionPolicy {
         }
 
         /**
-         * Due as well where tombstones may go that were met before: a log that is not written to has no other cause.
+         * Returns a plan that is also due once tombstones have expired. Nothing else would trigger compaction of an
+         * idle log.
          */
         public Plan orOnceTombstonesMayGo(long horizonMs, long nowMs) {
             boolean mayGo = horizonMs <= nowMs && cleanBytes > 0;
@@ -34,10 +35,10 @@ public final class CompactionPolicy {
     }
 
     /**
-     * Looks at the closed segments of a log, ascending.
+     * Plans a compaction from a log's closed segments, in ascending order.
      *
-     * @param stableEnd nothing from here on may be touched: not committed, or not on the disk
-     * @param cleanedTo all below was compacted before
+     * @param stableEnd the first offset that must not be touched, because it is uncommitted or unflushed
+     * @param cleanedTo the offset up to which the log is already compacted
      */
     public static Plan plan(
             List<SegmentShape> segments, long stableEnd, long cleanedTo, CompactionConfig rules, long nowMs) {

@@ -5,9 +5,9 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * SipHash-2-4 with a result of 128 bits. Two keys that hash alike are one key to a compaction, and one of them would
- * lose its value; so the hash takes a fresh secret for each run: a client cannot make such keys on purpose, and by
- * chance they do not happen. Holds the last result; for one thread.
+ * Hashes record keys for compaction, with 128-bit SipHash-2-4. A collision would make one key lose its value. So each
+ * run uses a fresh secret, which prevents deliberate collisions, and accidental ones are negligible. Holds the last
+ * result; not thread-safe.
  */
 public final class KeyHasher {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);

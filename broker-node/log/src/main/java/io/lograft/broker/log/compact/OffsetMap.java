@@ -1,8 +1,8 @@
 package io.lograft.broker.log.compact;
 
 /**
- * The newest offset of each key, in an array of fixed size: 24 bytes a slot, the hash of the key in place of the key.
- * An open-addressed table that takes keys until nine tenths of its slots are used. For one thread.
+ * Maps each key to its newest offset during compaction. It is a fixed-size, open-addressed table with 24 bytes a slot,
+ * which stores the key's hash instead of the key. It accepts keys until it is 90% full. Not thread-safe.
  */
 public final class OffsetMap {
     /** Bytes that one key takes. */
@@ -17,9 +17,9 @@ public final class OffsetMap {
     private int count;
 
     /**
-     * Makes an empty one.
+     * Creates an empty map.
      *
-     * @param bytes size of the table; at least two slots
+     * @param bytes the size of the table, raised to at least two slots
      */
     public OffsetMap(long bytes) {
         this.slots = Math.clamp(bytes / SLOT_BYTES, 2, SLOTS_MAX);

@@ -3,13 +3,13 @@ package io.lograft.broker.log.compact;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Decides which neighbouring segments become one. Pure. */
+/** Decides which adjacent segments a compaction merges into one. Pure. */
 public final class SegmentGroups {
     private SegmentGroups() {}
 
     /**
-     * Ranges of indexes, ascending, that cover all segments: those of a group fit together into one segment as large as
-     * they are now, and its offsets into the relative ones of an index.
+     * Splits the segments into consecutive groups. Each fits into one segment at its current size, and its offsets fit
+     * into an index's relative offsets.
      */
     public static List<List<SegmentShape>> of(List<SegmentShape> segments, int segmentBytes) {
         List<List<SegmentShape>> groups = new ArrayList<>();

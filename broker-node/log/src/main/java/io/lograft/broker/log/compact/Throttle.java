@@ -1,6 +1,6 @@
 package io.lograft.broker.log.compact;
 
-/** Limits the bytes read and written per second. Pure; for one thread. */
+/** Limits the bytes per second that compaction reads and writes. Pure; not thread-safe. */
 public final class Throttle {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
     /** An idle time earns credit for at most this long. */

@@ -2,7 +2,7 @@ package io.lograft.broker.log.config;
 
 import io.lograft.record.RecordCursor;
 
-/** Bounds the batches that this process rewrites, by compaction or with another codec. */
+/** Limits the decompressed size of batches that the broker rewrites, for compaction or recompression. */
 public final class RewriteLimit {
     /** Rewriting takes up to five times the decompressed size, so the bound is lower if the heap has less than 448 MiB. */
     public static final int DECOMPRESSED_BYTES_MAX = Math.clamp(

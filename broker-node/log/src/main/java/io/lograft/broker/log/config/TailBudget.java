@@ -3,8 +3,8 @@ package io.lograft.broker.log.config;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * How many bytes the tails of all logs that share it may keep in memory together. Where many partitions are written to
- * at once, their own limits would add up to more memory than there is. Safe for use by several threads.
+ * The memory budget that all logs share for caching their newest batches. With many active partitions, the limits of
+ * the individual logs would add up to more than the heap. Thread-safe.
  */
 public final class TailBudget {
     private final long bytesMax;

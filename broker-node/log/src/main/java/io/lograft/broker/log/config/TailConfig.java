@@ -4,11 +4,11 @@ import io.lograft.broker.budget.MemoryUse;
 import java.time.Duration;
 
 /**
- * Recently appended bytes that are kept in memory for readers.
+ * The limits of the cache that keeps a log's newest batches in memory.
  *
- * @param bytesMax limit of their size; 0 for none
- * @param age limit of their age
- * @param budget the memory that the tails of all logs may have together
+ * @param bytesMax the size limit for one log; 0 disables the cache
+ * @param age how long a batch stays cached
+ * @param budget the memory that the caches of all logs share
  */
 public record TailConfig(int bytesMax, Duration age, TailBudget budget) {
     /** 4 MiB of each log for 10 seconds, and of all logs together their part of the heap. */

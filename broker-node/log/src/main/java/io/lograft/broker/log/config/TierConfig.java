@@ -4,14 +4,14 @@ import io.lograft.metadata.setting.RemoteSettingTable;
 import java.util.Map;
 
 /**
- * What a topic wants of remote storage.
+ * A topic's tiered storage settings.
  *
  * @param localMs {@code local.retention.ms}
  * @param localBytes {@code local.retention.bytes}
  * @param uploadIntervalMs {@code remote.upload.interval.ms}
  */
 public record TierConfig(Mode mode, long localMs, long localBytes, long uploadIntervalMs) {
-    /** A local retention of this value is that of the whole partition. */
+    /** The value that makes the local retention equal to the partition's total retention. */
     public static final long AS_WHOLE = -2;
 
     /** The documented defaults. */

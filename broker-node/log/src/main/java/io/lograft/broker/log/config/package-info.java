@@ -1,5 +1,5 @@
 /**
- * Settings of a partition's log: a topic's own over the broker's. Immutable values that check themselves; they can
- * change while the log is open. Uses nothing of ours.
+ * The settings of a partition's log: the broker's defaults with the topic's overrides. They are immutable,
+ * self-validating values, and can be replaced while the log is open.
  */
 package io.lograft.broker.log.config;

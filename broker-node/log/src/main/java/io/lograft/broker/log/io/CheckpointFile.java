@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * The layout of Kafka's checkpoint files: a line with the version (0), a line with the number of entries, and a line
- * for each. A last line has the CRC-32C of the lines before it, which files of Kafka, and older ones, do not have. A
- * file that is cut, empty, filled with zeros or changed does not fit its own count or checksum, and is told as damaged.
+ * Reads and writes checkpoint files in Kafka's format: the version (0), the number of entries, and one line for each. A
+ * last line holds the CRC-32C of the others; Kafka's files and older ones lack it. A truncated, empty, zeroed or
+ * modified file fails its count or checksum, and is reported as damaged.
  */
 public final class CheckpointFile {
     private static final String VERSION = "0";

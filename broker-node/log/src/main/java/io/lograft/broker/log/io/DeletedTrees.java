@@ -5,9 +5,8 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Directories that wait for deletion. To delete large files takes the disk its time; so a directory is renamed first,
- * which is quick and for good, and its files are deleted later, also by a later process. Their names end in {@code
- * -delete}.
+ * Deletes directories in two steps, because deleting large files is slow. A directory is first renamed durably to end
+ * in {@code -delete}. Its files are deleted later, possibly after a restart.
  */
 public final class DeletedTrees {
     private static final String SUFFIX = "-delete";
@@ -20,10 +19,10 @@ public final class DeletedTrees {
     }
 
     /**
-     * Renames a directory, durably; no file in it may be open.
+     * Renames a directory durably, so that it will be deleted. No file in it may be open.
      *
-     * @param topic how its new name is to begin, as far as there is room
-     * @param rest how it is to go on
+     * @param topic the start of the new name, truncated if necessary
+     * @param rest the rest of the new name
      */
     public void giveAway(String directory, String topic, String rest) throws IOException {
         String renamed = FittedName.of(topic, rest + SUFFIX);
@@ -35,11 +34,11 @@ public final class DeletedTrees {
     }
 
     /**
-     * Deletes the files of all that was given away, file by file, and how many directories are gone then. Where one
-     * cannot be deleted, those after it are all the same, and the first failure is thrown in the end. Directories may
-     * be given away meanwhile, and a process before this one may be at the same still.
+     * Deletes all marked directories file by file, and returns how many are gone. After a failure it continues with the
+     * others, and throws the first failure at the end. It tolerates directories being marked meanwhile, and an earlier
+     * process that is still deleting.
      *
-     * @param isEnded asked before each file: true where the rest is to be left
+     * @param isEnded checked before each file; true stops the deletion
      */
     public int delete(BooleanSupplier isEnded) throws IOException {
         int count = 0;

@@ -2,12 +2,12 @@ package io.lograft.broker.log.io;
 
 import java.io.IOException;
 
-/** Obsolete files that are still to be deleted; on any thread that may block. */
+/** A deferred deletion of obsolete segment files. It may run on any thread that may block. */
 public interface Deletion {
-    /** Closes and deletes them. */
+    /** Closes and deletes the files. */
     void run() throws IOException;
 
-    /** Bytes of batches that leave the log with them; 0 where others took their place before. */
+    /** Returns the size of the batches that are deleted, or 0 if other files have replaced them. */
     default long recordBytes() {
         return 0;
     }

@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Classifies a failed file operation by how much of the disk it concerns. A directory counts as failed only after a
- * failed write or fsync, or an error that would hit every other file too: after a failed fsync the state of all its
- * files is unknown. All else, such as a name that is too long or a file of another user, is the trouble of that one
- * file. A whole disk that only reads in vain shows by the next write.
+ * Classifies a failed file operation as a full disk, a failure of one file, or a failure of the whole log directory. A
+ * directory fails only after a failed write or fsync, which leaves the state of all its files unknown, or after an
+ * error that would hit every file. Anything else, such as an overlong name or a wrong owner, concerns one file. A disk
+ * whose reads all fail is detected at its next write.
  */
 public enum DiskFault {
     /** The disk is full: it works again once there is room. */
@@ -42,7 +42,7 @@ public enum DiskFault {
         }
     }
 
-    /** Which one it is. */
+    /** Classifies a failure. */
     public static DiskFault of(IOException failed) {
         return switch (failed) {
             case DiskFullException full -> ROOM;

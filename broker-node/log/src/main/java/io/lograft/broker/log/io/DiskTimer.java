@@ -8,10 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
-/**
- * Times the operations on one disk, so that a thread which the disk cannot block can tell that it hangs or is slow. Safe
- * for use by several threads.
- */
+/** Times the operations on one disk, so that another thread can detect that it is hung or slow. Thread-safe. */
 public final class DiskTimer {
     /** An fsync is late only after the time that a poor disk needs for its bytes: 20 MB a second. */
     private static final long BYTES_PER_MS_MIN = 20_000;
@@ -74,12 +71,15 @@ public final class DiskTimer {
         }
     }
 
-    /** The clock is monotonic. */
+    /** Creates a timer that uses this monotonic clock. */
     public DiskTimer(LongSupplier nowMs) {
         this.nowMs = nowMs;
     }
 
-    /** {@code flushedBytes} is what an fsync has to make durable, and 0 for other operations. */
+    /**
+     * Starts timing an operation. {@code flushedBytes} is what an fsync has to make durable, and 0 for other
+     * operations.
+     */
     public Running begin(Kind kind, long flushedBytes) {
         Running operation = new Running(kind, flushedBytes);
         running.add(operation);

@@ -48,7 +48,7 @@ final class FileHandle {
         users.decrementAndGet();
     }
 
-    /** Whether it was used since the last time that this was asked. */
+    /** Returns whether the handle was used since the last call, and clears that flag. */
     boolean takeRecent() {
         boolean was = isRecent;
         isRecent = false;

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One directory tree on one disk. Paths are relative to its root, with {@code /} between names; the empty path is the
- * root itself.
+ * The file system interface for one directory tree on one disk. Paths are relative to its root, with {@code /} between
+ * names; the empty path is the root itself.
  *
- * <p>A power cut spares the bytes of a file up to the last {@link LogFile#force}, and names (created, renamed, deleted)
- * up to the last {@link #syncDirectory} of the directory that holds them. A rename replaces the target in one step.
- * Everything may be called from any thread. A full disk is reported as {@link DiskFullException}, whatever else fails
- * as another {@link IOException}.
+ * <p>After a power failure, a file has its bytes up to the last {@link LogFile#force}. A directory has its created,
+ * renamed and deleted names up to its last {@link #syncDirectory}. A rename replaces the target atomically. All methods
+ * may be called from any thread. A full disk is reported as {@link DiskFullException}, and any other failure as another
+ * {@link IOException}.
  */
 public interface FileStore {
 
@@ -43,14 +43,16 @@ public interface FileStore {
     long lastModifiedMs(String path) throws IOException;
 
     /**
-     * Which file has that name: equal answers mean that it is the same file, which may have been written to in between,
-     * and was not replaced by another. A store that does not know answers something new each time.
+     * Returns a key for the file at this path. Equal keys mean that the file was not replaced, although it may have
+     * been modified. A store without such keys returns a new one each time.
      */
     default Object identity(String path) throws IOException {
         return new Object();
     }
 
-    /** A number that nobody can guess, to name a new file. A simulated store draws the same ones in each run. */
+    /**
+     * Returns an unpredictable number for naming a new file. A simulated store returns the same sequence in each run.
+     */
     default long drawNumber() {
         return new SecureRandom().nextLong();
     }
@@ -64,7 +66,7 @@ public interface FileStore {
     /** Renames a file or directory; replaces a file of the new name. */
     void rename(String from, String to) throws IOException;
 
-    /** Gives a file a second name, which takes no room. False if this store cannot, so that the caller has to copy it. */
+    /** Creates a hard link. Returns false if this store cannot, so that the caller has to copy the file. */
     boolean link(String path, String secondPath) throws IOException;
 
     /** Deletes a file or an empty directory; false if there was none. An open file stays readable until closed. */

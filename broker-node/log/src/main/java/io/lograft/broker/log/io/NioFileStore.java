@@ -27,15 +27,15 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
- * The real disk. Safe for all threads; these must not be interrupted during a call. Only a limited number of the open
- * {@link LogFile}s have a descriptor at a time ({@link OpenFiles}); so the store knows them by their paths, and follows
- * them when they are renamed. A directory that has open files must not be renamed.
+ * The {@link FileStore} on a real file system. Thread-safe, but threads must not be interrupted during a call. Only a
+ * limited number of open {@link LogFile}s have a descriptor at a time ({@link OpenFiles}), so the store tracks their
+ * paths across renames. A directory with open files must not be renamed.
  */
 public final class NioFileStore implements FileStore {
     /** For a store that is used by a command or a test, with a few files. */
     private static final int OPEN_FILES = 256;
 
-    /** Less than a block of any file system is no room. */
+    /** A disk with less free space than this counts as full. */
     private static final long BLOCK_BYTES = 4_096;
 
     private final Path root;
@@ -69,7 +69,7 @@ public final class NioFileStore implements FileStore {
         return openFiles;
     }
 
-    /** Until it is unlocked, every path leads where it leads now. */
+    /** Takes a lock that prevents renames until the caller releases it. */
     Lock lockAgainstRenames() {
         Lock lock = names.readLock();
         lock.lock();
@@ -101,7 +101,7 @@ public final class NioFileStore implements FileStore {
         return List.copyOf(all);
     }
 
-    /** The file is about to be closed. */
+    /** Stops tracking a file that is about to be closed. */
     void forget(NioLogFile file) {
         Lock lock = lockAgainstRenames();
         try {
@@ -302,8 +302,8 @@ public final class NioFileStore implements FileStore {
     }
 
     /**
-     * Gives "no space left" and "quota exceeded" their own type. The JDK tells them by the message only, and C libraries
-     * word it differently; so a disk without room is asked, too.
+     * Converts "no space left" and "quota exceeded" into {@link DiskFullException}. The JDK reports them only in the
+     * message, which differs between C libraries, so the free space is checked too.
      */
     IOException named(IOException failure) {
         return isFull(String.valueOf(failure.getMessage()))

@@ -8,14 +8,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 
 /**
- * A file on the real disk. Its descriptor comes and goes: {@link OpenFiles} closes that of a file which was not used
- * for long, and the next use opens it again by its path.
+ * A {@link LogFile} on a real file system. {@link OpenFiles} closes its descriptor when it is idle, and the next use
+ * reopens it by path.
  *
- * <p>The system may forget a failed write-back of a file that is closed. So the next force reads back the small appends
- * that were unforced when the descriptor was closed ({@link UnforcedRun}). Any other changes are forced before it is
- * closed. If that fails, the next write or force throws.
+ * <p>The OS may forget a failed write-back of a closed file. So the next fsync reads back the small appends that were
+ * unsynced when the descriptor was closed ({@link UnforcedRun}). Any other changes are fsynced before it is closed. If
+ * that fails, the next write or fsync throws.
  *
- * <p>Locks are taken in this order: forcing, names of the store, this object's monitor, open files.
+ * <p>Lock order: {@code forcing}, the store's names, this object's monitor, the open files.
  */
 final class NioLogFile implements LogFile {
 
@@ -38,7 +38,7 @@ final class NioLogFile implements LogFile {
     /** Null if nothing has changed since the last fsync began. Also read without the monitor. */
     private final AtomicReference<UnforcedRun> run = new AtomicReference<>();
 
-    /** Counts the runs that have yet to be read back, also while their fsync is under way. */
+    /** The number of ranges that must still be read back, including those whose fsync is in flight. */
     private int doubtedRuns;
 
     NioLogFile(NioFileStore store, String path, boolean isWritable) {
@@ -76,8 +76,8 @@ final class NioLogFile implements LogFile {
     }
 
     /**
-     * Its path is about to lead nowhere or to another file: it is opened now, and stays so until {@link #close}. The
-     * caller holds the lock of the names.
+     * Keeps the file open until {@link #close}, because its path is about to be deleted or replaced. The caller holds
+     * the lock of the names.
      */
     synchronized void keepOpen() throws IOException {
         if (!isClosed) {
@@ -130,7 +130,7 @@ final class NioLogFile implements LogFile {
         return store == other;
     }
 
-    /** Takes no lock, so the answer may be out of date. */
+    /** Returns true if closing the descriptor may need an fsync. Takes no lock, so the result may be stale. */
     boolean mayNeedForceToClose() {
         UnforcedRun unforced = run.get();
         return unforced != null && !unforced.isComplete();
@@ -280,10 +280,10 @@ final class NioLogFile implements LogFile {
         }
     }
 
-    /** Costs nothing where nothing was written since the last time. */
+    /** Fsyncs the file, unless nothing was written since the last fsync. */
     @Override
     public void force() throws IOException {
-        // The system reports a failed write-back once. A second thread's fsync must not succeed in its shadow.
+        // The OS reports a failed write-back only once, so a concurrent fsync could wrongly succeed.
         synchronized (forcing) {
             forceAlone();
         }
@@ -348,7 +348,7 @@ final class NioLogFile implements LogFile {
         PageCache.evict(store.resolve(path()), bytes);
     }
 
-    /** Does not open the file. */
+    /** Returns the size without opening the file. */
     @Override
     public long sizeBytes() throws IOException {
         Lock names = store.lockAgainstRenames();

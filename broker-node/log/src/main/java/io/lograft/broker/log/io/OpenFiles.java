@@ -6,21 +6,21 @@ import java.util.LinkedHashSet;
 import java.util.function.Predicate;
 
 /**
- * Keeps the number of open files within a limit, however many logs there are: a file that was not used for long is
- * closed, and opened again with its next use. Shared by all stores of a process. Safe for use by several threads.
+ * Limits the number of file descriptors that logs use. An idle file's descriptor is closed, and reopened on its next
+ * use. Shared by all stores of a process. Thread-safe.
  *
- * <p>The limit is exceeded only by files that are in use at the same moment, of which there are no more than threads,
- * and by files that were deleted or replaced while they were open, which cannot be opened again.
+ * <p>The limit is exceeded only by files that are in use at the same moment, at most one for each thread, and by files
+ * that were deleted or replaced while open, which cannot be reopened.
  */
 public final class OpenFiles {
     private final int filesMax;
-    /** The handles that may be closed, in the order in which they are looked at when one has to go. */
+    /** The handles that may be closed, in the order in which they are considered for eviction. */
     private final LinkedHashSet<FileHandle> handles = new LinkedHashSet<>();
 
     private final LinkedHashSet<FileHandle> kept = new LinkedHashSet<>();
     private long opened;
 
-    /** Opens nothing. */
+    /** Creates an empty cache with this limit. */
     public OpenFiles(int filesMax) {
         if (filesMax < 1) {
             throw new IllegalArgumentException("a limit of " + filesMax + " open files");
@@ -54,7 +54,10 @@ public final class OpenFiles {
         T open() throws IOException;
     }
 
-    /** Closes idle files for as long as the opening fails for lack of descriptors. Not with a file's monitor held. */
+    /**
+     * Opens a file, closing idle files as long as that fails for lack of descriptors. Must not be called with a file's
+     * monitor held.
+     */
     <T> T makingRoom(Opening<T> opening) throws IOException {
         while (true) {
             try {
@@ -96,14 +99,14 @@ public final class OpenFiles {
         return null;
     }
 
-    /** The handle stays open until its file is closed. */
+    /** Exempts a handle from eviction until its file is closed. */
     synchronized void keep(FileHandle handle) {
         if (handles.remove(handle)) {
             kept.add(handle);
         }
     }
 
-    /** The handle is about to be closed. */
+    /** Unregisters a handle that is about to be closed. */
     synchronized void remove(FileHandle handle) {
         if (!handles.remove(handle)) {
             kept.remove(handle);

@@ -10,7 +10,10 @@ import java.lang.foreign.Linker;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 
-/** Advice to Linux on its page cache, for which Java has no call. Other systems get none. Safe for all threads. */
+/**
+ * Evicts file pages from Linux's page cache with {@code posix_fadvise}, which Java lacks. Does nothing on other
+ * systems. Thread-safe.
+ */
 final class PageCache {
     private static final boolean IS_LINUX = System.getProperty("os.name").equals("Linux");
     private static final int O_RDONLY = 0;
@@ -18,7 +21,7 @@ final class PageCache {
 
     private PageCache() {}
 
-    /** Linked at the first advice, which a broker's start does not wait for. */
+    /** The native functions. They are linked on first use, so that broker startup does not wait for that. */
     private static final class Libc {
         static final MethodHandle OPEN =
                 link("open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT), Linker.Option.firstVariadicArg(2));

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Files of a directory that may be another process's: they are opened to read only, no lock is taken, nothing is made.
- * A file may vanish at any time, so every result may be empty. Stateless.
+ * Reads files in a directory that another process may be using, without locking or creating anything. A file may vanish
+ * at any time, so any result may be empty. Stateless.
  */
 public final class ReadOnlyFiles {
     private ReadOnlyFiles() {}
@@ -111,7 +111,7 @@ public final class ReadOnlyFiles {
         return Optional.of(names);
     }
 
-    /** Throws the failure that tells a name that there is not from one that this process may not look up. */
+    /** Throws an exception that distinguishes a missing path from an inaccessible one. */
     public static void checkReachable(String path) throws IOException {
         Path target = Path.of(path);
         target.getFileSystem().provider().checkAccess(target);

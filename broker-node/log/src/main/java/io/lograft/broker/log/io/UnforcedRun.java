@@ -6,12 +6,12 @@ import java.nio.channels.FileChannel;
 import java.util.zip.CRC32C;
 
 /**
- * The checksum of the small appends that a file has got since its last fsync. With it, the file's descriptor can be closed
- * without an fsync.
+ * The checksum of a file's small appends since its last fsync. It allows the file's descriptor to be closed without an
+ * fsync.
  *
- * <p>The system remembers a failed write-back for as long as it caches the file, and the next fsync reports it. It may
- * drop a closed file from its cache, but then it drops the pages too. So the appends are durable if an fsync succeeds and
- * they can be read back afterwards. For one thread at a time.
+ * <p>The OS keeps a write-back error as long as it caches the file, and the next fsync reports it. It may drop a closed
+ * file from its cache, but then drops the pages too. So the appends are durable if an fsync succeeds and they can be
+ * read back afterwards. Used by one thread at a time.
  */
 final class UnforcedRun {
     /** Bulk writes get no checksum. An fsync costs little beside them. */

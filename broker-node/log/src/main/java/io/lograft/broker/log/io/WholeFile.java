@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** Small files that are read and replaced as a whole. */
+/** Reads small files completely, and replaces them atomically and durably. */
 public final class WholeFile {
 
     /** Greatest size that is read; more is taken for damage. */

@@ -25,7 +25,7 @@ public final class DirectoryJournals {
     private final List<JournalId> former;
     private final Map<JournalId, JournalIndex> read = new HashMap<>();
     private final Set<JournalId> kept = new HashSet<>();
-    /** Null unless this process has one. */
+    /** This process's journal, or null if it has none. */
     private LogJournal own;
 
     public DirectoryJournals(FileStore store) throws IOException {
@@ -47,7 +47,7 @@ public final class DirectoryJournals {
         return Optional.ofNullable(own);
     }
 
-    /** Why it is not known where the log with this mark has ended. Empty if it is. */
+    /** Returns the journal damage that hides where the log with this mark ended, or empty if its end is known. */
     public Optional<String> damageOf(JournalMark mark) throws IOException {
         return indexOf(mark.journal()).damageOf(mark);
     }
@@ -70,7 +70,7 @@ public final class DirectoryJournals {
         }
     }
 
-    /** The journal of this process has nothing to replay, because its segments have lost nothing. */
+    /** Returns a journal's index. It is empty for this process's journal, whose segments have lost nothing. */
     private synchronized JournalIndex indexOf(JournalId id) throws IOException {
         if (own != null && own.id().equals(id)) {
             return JournalIndex.EMPTY;
@@ -118,7 +118,10 @@ public final class DirectoryJournals {
         }
     }
 
-    /** To be called before a partition's directory is renamed, so that a running {@link #deleteFormer} misses no mark. */
+    /**
+     * Protects the journals that a partition depends on. Must be called before its directory is renamed, so that a
+     * running {@link #deleteFormer} misses no mark.
+     */
     public synchronized void keepFor(String partition) throws IOException {
         try {
             kept.addAll(namedIn(partition));

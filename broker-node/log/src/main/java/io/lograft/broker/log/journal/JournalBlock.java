@@ -5,12 +5,12 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * The header of what one fsync of the journal makes durable. The entries follow it.
+ * The header of a block of the write-ahead journal. A block holds the entries that one fsync makes durable.
  *
- * <p>A block fills whole pages. So a torn write cannot reach an earlier block, the system never has to read a page before
- * it is overwritten, and a reader finds the blocks behind a damaged one.
+ * <p>A block fills whole pages. So a torn write cannot reach an earlier block, the OS never has to read a page before
+ * overwriting it, and a reader can find the blocks after a damaged one.
  *
- * @param sequence counts the journal's blocks from 0
+ * @param sequence the block's number, counted from 0
  * @param neededFrom the batches of all blocks below this sequence are durable in their segments
  * @param entriesBytes the size of the entries, without the padding
  */

@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which blocks a journal's file holds, for a recovery or a dump. Their entries stay in the file, because there may be
- * millions. Immutable.
+ * The blocks found in a write-ahead journal's file, for a recovery or a dump. Their entries stay in the file, because
+ * there may be millions. Immutable.
  *
- * <p>A block is written only after the one before it is durable, so only the newest can be torn. The newest whole block
- * says from which one on the blocks are needed. If one of those is missing, the journal is damaged.
+ * <p>A block is written only after the previous one is durable, so only the newest can be torn. The newest intact block
+ * names the oldest one that is still needed. If a needed block is missing, the journal is damaged.
  *
- * @param blocks the blocks that are needed, the oldest first
- * @param damage empty for a sound journal
+ * @param blocks the needed blocks, oldest first
+ * @param damage empty for an intact journal
  */
 public record JournalContents(JournalId id, List<Block> blocks, Optional<String> damage) {
     /** A whole block, and where it begins in the file. */
@@ -86,7 +86,10 @@ public record JournalContents(JournalId id, List<Block> blocks, Optional<String>
         return bytes.flip();
     }
 
-    /** A sequence can occur twice, as a write that ran out of room may have left a whole block. */
+    /**
+     * Describes the first missing block, if any. A sequence may occur twice, because a write that ran out of space may
+     * have left a complete block.
+     */
     private static Optional<String> firstGap(List<Block> blocks, long neededFrom) {
         long expected = neededFrom;
         for (Block block : blocks) {

@@ -5,11 +5,12 @@ import io.lograft.model.TopicId;
 import java.nio.ByteBuffer;
 
 /**
- * Describes a run of whole batches of one segment. In a block, the bytes of the batches follow it.
+ * The header of an entry in the write-ahead journal. It describes consecutive batches of one segment, whose bytes
+ * follow it in the block.
  *
  * @param mark the number of the segment's {@link JournalMark}
  * @param position where the batches begin in the segment's file
- * @param nextOffset the offset that follows the last batch
+ * @param nextOffset the offset after the last batch
  */
 public record JournalEntry(PartitionId partition, long mark, int position, int sizeBytes, long nextOffset) {
     static final int HEADER_BYTES = 44;

@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * The file of a journal that is being written. It grows by zeros ahead of the blocks, and is overwritten from then on. So
- * an fsync seldom has a new size or new disk blocks to record. For one thread at a time.
+ * The open file of a write-ahead journal. It is preallocated with zeros ahead of the blocks and then overwritten, so an
+ * fsync seldom has to record a new size or new disk blocks. Used by one thread at a time.
  */
 final class JournalFile {
     private static final int GROWTH_BYTES = 256 << 10;

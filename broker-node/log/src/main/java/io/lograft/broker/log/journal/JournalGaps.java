@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/** Works out what the missing blocks of a journal mean for each log. It is given the whole blocks, the oldest first. */
+/**
+ * Determines which logs are affected by the missing blocks of a damaged write-ahead journal. It is given the intact
+ * blocks, oldest first.
+ */
 final class JournalGaps {
     /** The marks that may have had entries in a missing block, and how far their logs reach at least. */
     private final Map<Long, Long> ends = new HashMap<>();

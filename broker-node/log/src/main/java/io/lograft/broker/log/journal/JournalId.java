@@ -4,13 +4,13 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * Names a journal and its file. Each start of a broker draws a new one. Every block repeats it, and clients cannot know
- * it, so the bytes of a record are never taken for a block.
+ * The id of a write-ahead journal, which also names its file. It is chosen randomly at each broker startup. Every block
+ * repeats it and clients cannot know it, so a record's bytes are never mistaken for a block.
  */
 public record JournalId(long value) {
     private static final String SUFFIX = ".journal";
 
-    /** Empty for any other file. */
+    /** Parses a journal's file name, or returns empty for any other file. */
     public static Optional<JournalId> ofFile(String fileName) {
         return fileName.matches("[0-9a-f]{16}\\" + SUFFIX)
                 ? Optional.of(new JournalId(HexFormat.fromHexDigitsToLong(fileName, 0, 16)))

@@ -11,8 +11,8 @@ import java.util.OptionalLong;
 import java.util.stream.IntStream;
 
 /**
- * Finds the entries of each mark in the journal of a crashed process. It keeps only their positions, so it takes 4 bytes
- * of heap for an entry that has more than 100 in the file. Immutable.
+ * Indexes the entries of a crashed process's write-ahead journal by segment ({@link JournalMark}), for the replay. It
+ * keeps only their positions: 4 bytes of heap for an entry of more than 100 bytes. Immutable.
  */
 public final class JournalIndex {
     /** Takes an entry with its batches. */

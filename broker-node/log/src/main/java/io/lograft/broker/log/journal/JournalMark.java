@@ -8,18 +8,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Says that a segment relies on a journal. It is an empty file in the partition's directory, so its name is all that
- * has to be durable.
+ * Marks a segment whose newest batches may be durable only in the write-ahead journal. The mark is an empty file in the
+ * partition's directory, so only its name has to be durable.
  *
- * <p>An entry of the journal counts only while its mark exists, and no mark is made twice. So a log gets rid of all its
- * entries by forcing the segment and deleting the mark, and a log that is deleted takes its mark along.
+ * <p>A journal entry is valid only while its mark exists, and no mark is reused. So a log invalidates all its entries
+ * by fsyncing the segment and deleting the mark. Deleting a log deletes its mark too.
  *
  * @param number distinguishes the marks of one journal
  */
 public record JournalMark(long segmentBase, JournalId journal, long number) {
     private static final Pattern NAME = Pattern.compile("0(\\d{19})\\.([0-9a-f]{16})\\.(\\d{1,18})\\.journaled");
 
-    /** Empty for any other file. */
+    /** Parses a mark's file name, or returns empty for any other file. */
     public static Optional<JournalMark> parse(String fileName) {
         Matcher parts = NAME.matcher(fileName);
         return parts.matches()

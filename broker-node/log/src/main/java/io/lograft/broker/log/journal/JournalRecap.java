@@ -9,8 +9,9 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * Says how far the entries of a block reach in each log. It follows the entries of the next block. So if one block is
- * damaged, a recovery still knows which logs it concerns, and can look whether their segments have the batches.
+ * The end offsets that one journal block reaches in each log. It is stored in the next block, after the entries. So if
+ * a block is damaged, a recovery still knows which logs are affected, and can check whether their segments have the
+ * batches.
  *
  * @param ends the next offset, by the number of the mark
  */
@@ -26,7 +27,7 @@ record JournalRecap(Map<Long, Long> ends) {
         return new JournalRecap(ends);
     }
 
-    /** The recap of the block before this one. Empty if it was left out, or is damaged. */
+    /** Reads the previous block's summary from this block. Returns empty if it was omitted or is damaged. */
     static Optional<JournalRecap> readBehind(JournalContents.Block block, JournalContents.Source file)
             throws IOException {
         long position =
@@ -60,7 +61,7 @@ record JournalRecap(Map<Long, Long> ends) {
                 checksum(carrier, pages.slice(start + HEADER_BYTES, sizeBytes() - HEADER_BYTES)));
     }
 
-    /** It covers the sequence, so that the remains of an older block do not pass. */
+    /** Computes the checksum. It includes the block's sequence, so that the remains of an older block do not match. */
     private static int checksum(JournalBlock carrier, ByteBuffer ends) {
         CRC32C crc = new CRC32C();
         crc.update(ByteBuffer.allocate(Long.BYTES).putLong(0, carrier.sequence()));

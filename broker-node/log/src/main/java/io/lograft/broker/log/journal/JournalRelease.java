@@ -10,7 +10,10 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.Optional;
 
-/** Forces the segments that have entries in one half of the journal. Several threads may share the work. */
+/**
+ * Fsyncs the segments that have entries in one half of the write-ahead journal, so that the half can be reused. Several
+ * threads may share the work.
+ */
 public final class JournalRelease {
     private final FileStore store;
     private final Deque<LogFile> waiting;
@@ -48,7 +51,9 @@ public final class JournalRelease {
         }
     }
 
-    /** A log that was abandoned has closed its segment without an fsync, and may be opened again. */
+    /**
+     * Reopens a closed segment to fsync it. An abandoned log has closed it without an fsync, and may be opened again.
+     */
     private void forceByName(String path) throws IOException {
         try (LogFile reopened = store.open(path, FileStore.OpenMode.WRITE)) {
             reopened.force();

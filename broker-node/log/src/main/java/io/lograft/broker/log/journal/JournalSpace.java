@@ -12,7 +12,7 @@ import io.lograft.broker.invariant.Check;
 final class JournalSpace {
     /** What has to happen before a block can be written. */
     enum Step {
-        /** Nothing. */
+        /** The block can be written at once. */
         WRITE,
         /** An empty block has to record the release of the other half. */
         RECORD_RELEASE,
@@ -45,7 +45,7 @@ final class JournalSpace {
         return recordedNeededFrom == firstOfHalf ? Step.TURN : Step.RECORD_RELEASE;
     }
 
-    /** 0 or 1. */
+    /** Returns the half that is being filled, 0 or 1. */
     int half() {
         return half;
     }

@@ -23,7 +23,10 @@ public final class JournalWrite {
         return segment;
     }
 
-    /** Adds the entry and its batches to a block. False, and the block is as before, if the segment does not give them. */
+    /**
+     * Adds the entry and its batches to a block. Returns false and leaves the block unchanged if the segment cannot be
+     * read.
+     */
     boolean copyTo(ByteBuffer block) {
         int batchesAt = block.position() + JournalEntry.HEADER_BYTES;
         try {

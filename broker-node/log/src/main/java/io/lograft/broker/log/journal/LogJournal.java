@@ -15,11 +15,12 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Makes small appends of many logs durable with one fsync. The batches stay in the page cache of their segments, and a
- * copy goes into a block of the journal. The segments are forced later, before that block is overwritten.
+ * The write-ahead journal of a log directory, which makes small appends to many logs durable with one fsync. The
+ * batches stay in their segments' page cache, and a copy goes into a journal block. The segments are fsynced later,
+ * before that block is overwritten.
  *
- * <p>The journal never makes a log wait for room: it declines a write, and the log forces its own segment. After a failed
- * fsync it takes nothing more. Safe for use by several threads. All methods but {@link #newMark} may block.
+ * <p>The journal never makes a log wait for space: it declines the write, and the log fsyncs its segment instead. After
+ * a failed fsync it accepts nothing more. Thread-safe. All methods except {@link #newMark} may block.
  */
 public final class LogJournal {
     /** Each half needs a page for entries, and one to record a release. */
@@ -142,7 +143,7 @@ public final class LogJournal {
         lastBlock = JournalRecap.EMPTY;
     }
 
-    /** The recap is left out if it needs a page that the block or its half does not have. */
+    /** Returns the previous block's summary, or empty if it needs a page that this block or its half does not have. */
     private Optional<JournalRecap> recapBehind(int entriesBytes) {
         int sizeBytes = JournalBlock.sizeBytes(entriesBytes + lastBlock.sizeBytes());
         boolean fits = sizeBytes == JournalBlock.sizeBytes(entriesBytes)
@@ -186,7 +187,10 @@ public final class LogJournal {
         void run() throws IOException;
     }
 
-    /** A write that finds no room or no file descriptor has changed nothing that counts, and the next one takes its place. */
+    /**
+     * Runs a write, and ignores a lack of disk space or file descriptors. The next write overwrites whatever it has
+     * left.
+     */
     private void unlessDeclined(Writing writing) throws IOException {
         if (isClosed) {
             return;
@@ -213,7 +217,7 @@ public final class LogJournal {
 
     // ---- releasing
 
-    /** The work that frees the other half, if it is due and not under way. */
+    /** Returns the task that frees the other half, if that is due and not yet running. */
     public synchronized Optional<JournalRelease> beginRelease() {
         if (space.isOtherHalfReleased() || isReleasing || isClosed || failure != null) {
             return Optional.empty();
@@ -222,7 +226,9 @@ public final class LogJournal {
         return Optional.of(new JournalRelease(store, segmentsOfOtherHalf));
     }
 
-    /** Takes a release back, whether it has succeeded or not. One that has failed for a single file is due again. */
+    /**
+     * Completes a task from {@link #beginRelease}, successful or not. If it failed for a single file, it is due again.
+     */
     public synchronized void completeRelease(JournalRelease release) {
         isReleasing = false;
         if (release.isDone()) {

@@ -11,16 +11,17 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Replicas in a log directory that come from another one of the same broker, by the names of their directories:
+ * Manages the copies of replicas that are moving into this log directory from another one of the same broker. The
+ * directory name shows the stage:
  *
  * <pre>
- * orders-3.TOPICID-copying   a copy that is not complete; given away at the next start
- * orders-3.TOPICID-future    all that the replica had when it ended in the other directory, on the disk
+ * orders-3.TOPICID-copying   an incomplete copy; deleted at the next startup
+ * orders-3.TOPICID-future    a complete, durable copy of the stopped replica
  * orders-3                   the replica
  * </pre>
  *
- * The metadata say which directory counts. As long as that is the other one, a future replica is a spare copy; from
- * then on it is the replica, whether it has its last name yet or not.
+ * <p>The metadata decides which log directory is valid. While it points to the source, a future replica is a redundant
+ * copy. Afterwards it is the replica, even before its final rename.
  */
 public final class FutureReplicas {
     private static final String COPYING_SUFFIX = "-copying";
@@ -35,7 +36,7 @@ public final class FutureReplicas {
         this.deleted = new DeletedTrees(store);
     }
 
-    /** Gives away the copies that were never completed ({@link DeletedTrees}); to be done at a start. */
+    /** Marks incomplete copies for deletion by {@link DeletedTrees}. Must be called at startup. */
     public void giveAwayUnfinished() throws IOException {
         for (String name : store.list("")) {
             if (name.endsWith(COPYING_SUFFIX) && store.isDirectory(name)) {
@@ -44,7 +45,7 @@ public final class FutureReplicas {
         }
     }
 
-    /** The complete ones, with the names of their partitions, of which long ones are cut. */
+    /** Lists the complete copies with their partition names, which are truncated if long. */
     public Map<PartitionId, TopicPartition> list() throws IOException {
         Map<PartitionId, TopicPartition> found = new TreeMap<>();
         for (String name : store.list("")) {
@@ -72,7 +73,8 @@ public final class FutureReplicas {
     }
 
     /**
-     * Makes the empty directory for a copy, in place of any earlier one; its name. A whole one goes with a later purge.
+     * Creates an empty directory for a copy, and returns its name. Any earlier copy is deleted, a complete one by a
+     * later purge.
      */
     String begin(TopicPartition name, TopicId topic) throws IOException {
         giveAway(name, topic);
@@ -90,7 +92,7 @@ public final class FutureReplicas {
         }
     }
 
-    /** The copy is complete, and all its files are on the disk: it gets its next name, durably. */
+    /** Durably renames a complete, fsynced copy to its future replica name. */
     void complete(TopicPartition name, TopicId topic) throws IOException {
         String copying = named(name, topic, COPYING_SUFFIX);
         store.syncDirectory(copying);
@@ -104,7 +106,7 @@ public final class FutureReplicas {
         store.syncDirectory("");
     }
 
-    /** Gives away a complete copy ({@link DeletedTrees}), if there is one. */
+    /** Marks a complete copy, if there is one, for deletion by {@link DeletedTrees}. */
     public void giveAway(TopicPartition name, TopicId topic) throws IOException {
         if (has(name, topic)) {
             deleted.giveAway(directoryName(name, topic), name.topic(), rest(name, topic));

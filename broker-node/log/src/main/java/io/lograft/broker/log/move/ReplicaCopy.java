@@ -124,7 +124,7 @@ public final class ReplicaCopy {
         return end - start;
     }
 
-    /** Where it ended. */
+    /** Copies a file from a position up to a size, and returns the end position. */
     private long copyFrom(String file, long start, long size) throws IOException {
         String sourcePath = source + "/" + file;
         String targetPath = target + "/" + file;

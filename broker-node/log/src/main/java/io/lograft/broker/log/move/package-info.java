@@ -1,10 +1,9 @@
 /**
- * Moves a replica's files from one log directory to another: a copy that is made while the log is in use ({@link
- * io.lograft.broker.log.move.ReplicaCopy}), and its names on the way ({@link
- * io.lograft.broker.log.move.FutureReplicas}).
+ * Moves a replica's files between log directories. {@link io.lograft.broker.log.move.ReplicaCopy} copies them while the
+ * log is in use, and {@link io.lograft.broker.log.move.FutureReplicas} names the copy at each stage.
  *
  * <p>Threading: each object is used by one thread at a time.
  *
- * <p>May use only the port to the disk and the model.
+ * <p>May use only the file system interface and the model.
  */
 package io.lograft.broker.log.move;

@@ -6,13 +6,13 @@ import io.lograft.broker.log.config.TierConfig;
 import java.util.List;
 
 /**
- * A leader's log at one moment, with its settings.
+ * A snapshot of a leader's local log and its settings, from which uploads to remote storage are planned.
  *
  * @param stableOffset the last stable offset, below which records may be uploaded
- * @param segments the oldest first, at least one
- * @param compactionReach compaction may have removed records for the newer ones below this offset
+ * @param segments oldest first, at least one
+ * @param compactionReach compaction may have removed records that are superseded below this offset
  * @param wantedStartOffset clients wait for the deletion of the records below it
- * @param isClockSound false if nothing may be deleted for its age
+ * @param isClockSound false if nothing may be deleted by age
  * @param heldFrom retention keeps the records from this offset on, because a queue may still need them
  */
 public record LocalLog(

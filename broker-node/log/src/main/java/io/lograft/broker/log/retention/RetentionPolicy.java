@@ -5,22 +5,21 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Decides where a log is to start. Goes from the oldest segment to the newest and stops at the first one that is to be
- * kept; never beyond the high watermark, and to the end of the segment that is written to only where that is old
- * itself.
+ * Computes a log's new start offset under time and size retention. It goes from the oldest segment to the newest, and
+ * stops at the first that must be kept. It never passes the high watermark, and deletes the active segment only by age.
  *
- * <p>The age of a segment is that of its greatest record timestamp. Clocks of producers may be wrong:
+ * <p>A segment's age is that of its greatest record timestamp. Producers' clocks may be wrong:
  *
  * <ul>
- *   <li>A timestamp that lies in the future is not believed. The time of the last append takes its place, else the
- *       segment would stay for as long as that clock was ahead.
- *   <li>A timestamp that lies long ago is believed only {@link #GRACE_MS} after the last append (or the retention time,
- *       where that is less), so that records just written, be it by a clock that stands in 1970 or by a program that
- *       copies old records, can be read before they go.
+ *   <li>A timestamp in the future is replaced by the time of the last append. Otherwise the segment would stay for as
+ *       long as that clock was ahead.
+ *   <li>An old timestamp takes effect only {@link #GRACE_MS} after the last append, or after the retention time if that
+ *       is shorter. So new records with old timestamps, from a wrong clock or a copy, can be read before they are
+ *       deleted.
  * </ul>
  *
- * <p>The broker's own clock may have been wrong when it appended. Segments are written one after the other, so none was
- * written to later than one behind it.
+ * <p>The broker's clock may have been wrong too. Segments are written in order, so a segment's last append time is
+ * capped at that of any later one.
  */
 public final class RetentionPolicy {
     /** The least time that a segment stays after its last append, unless the retention time is shorter. */

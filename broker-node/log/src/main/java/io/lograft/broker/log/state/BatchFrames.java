@@ -5,7 +5,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/** The checks that every batch in a log has to pass. Pure. */
+/**
+ * Checks the headers, checksums and offset continuity of batches that are stored in a log or replicated to it. Pure.
+ */
 public final class BatchFrames {
     private BatchFrames() {}
 

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which leader epoch wrote from which offset on; ascending, only epochs that have records. Immutable: each change makes
- * a new one.
+ * A log's leader epochs with their start offsets, like Kafka's leader epoch cache. It is ascending, and has only epochs
+ * with records. Immutable.
  */
 public final class EpochHistory {
     public static final EpochHistory EMPTY = new EpochHistory(List.of());
@@ -18,7 +18,7 @@ public final class EpochHistory {
         this.starts = starts;
     }
 
-    /** Takes over the lines of a checkpoint file; empty if they are not ascending pairs of numbers. */
+    /** Parses the lines of a checkpoint file. Returns empty if they are not ascending pairs of numbers. */
     public static Optional<EpochHistory> parse(List<String> lines) {
         EpochHistory history = EMPTY;
         for (String line : lines) {
@@ -71,7 +71,7 @@ public final class EpochHistory {
                 && starts.subList(0, earlier.starts.size()).equals(earlier.starts);
     }
 
-    /** A record of this epoch is appended at this offset. */
+    /** Returns the history after a record of this epoch is appended at this offset. */
     public EpochHistory appended(int epoch, long offset) {
         if (epoch == lastEpoch()) {
             return this;
@@ -82,7 +82,7 @@ public final class EpochHistory {
         return plus(new EpochStart(epoch, offset));
     }
 
-    /** Nothing is left from this offset on. */
+    /** Returns the history after a truncation to this offset. */
     public EpochHistory truncatedTo(long endOffset) {
         int kept = starts.size();
         while (kept > 0 && starts.get(kept - 1).startOffset() >= endOffset) {
@@ -91,7 +91,7 @@ public final class EpochHistory {
         return kept == starts.size() ? this : new EpochHistory(List.copyOf(starts.subList(0, kept)));
     }
 
-    /** Nothing is left below this offset; {@code endOffset} is the log's end. */
+    /** Returns the history after the log start has moved to {@code startOffset}. {@code endOffset} is the log end. */
     public EpochHistory startingAt(long startOffset, long endOffset) {
         if (starts.isEmpty() || starts.getFirst().startOffset() >= startOffset) {
             return this;

@@ -7,8 +7,8 @@ import java.util.PriorityQueue;
 import java.util.function.Consumer;
 
 /**
- * Producers of one kind, the longest idle first. An append does not move its producer. That happens when the producer
- * reaches the head, so expiry looks only at those that may be due.
+ * Orders a partition's producers of one kind for expiry, longest idle first. An append does not reorder the queue. A
+ * producer is requeued when it reaches the head, so expiry checks only those that may be due.
  */
 final class ExpiryQueue {
     private static final Comparator<KnownProducer> OLDEST_FIRST = Comparator.<KnownProducer>comparingLong(

@@ -8,7 +8,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/** What {@link ProducerStates} remembers of one producer; the fields are those of {@link ProducerStatus}. */
+/**
+ * The mutable state of one producer in a partition's {@link ProducerStates}. {@link ProducerStatus} describes the
+ * fields.
+ */
 final class KnownProducer {
     final long id;
     /** The last batches of the epoch, the oldest first; none if a marker began the epoch. */
@@ -21,9 +24,9 @@ final class KnownProducer {
     long timestampMs;
     /** When its last batch or marker was appended here. */
     long appendedMs;
-    /** Its place in the queue for expiry, which appends do not change. */
+    /** The sort key in the expiry queue, which appends do not change. */
     long queuedMs;
-    /** Orders producers of the same time, which all of a replay have. */
+    /** Breaks ties between producers with the same time, as all have after a replay. */
     long queuedOffset;
 
     boolean isQueued;
@@ -58,7 +61,10 @@ final class KnownProducer {
         batches.addLast(batch);
     }
 
-    /** Sequences begin again with each epoch, except under a name, where the epoch is part of the sequence. */
+    /**
+     * Switches to an epoch. Sequences restart with each epoch, except for a named producer, whose epoch is part of its
+     * sequence.
+     */
     void enter(short newEpoch) {
         if (newEpoch != epoch && !NamedProducerId.isNamed(id)) {
             batches.clear();

@@ -7,20 +7,21 @@ import io.lograft.record.SentSequences;
 import java.util.Deque;
 
 /**
- * Whether the next batch of a producer with a name fits to those before it: sequences only rise, with gaps, and several
- * senders may go by the name at once, each of which sends the same records in the same order. So a batch above all that
- * is known is new, unless its sender says that it sent something before which the log lacks: then that would be missing
- * for good, since whatever is below the newest sequence counts as written. Where nothing is known of the producer, as
- * after {@code producer.id.expiration.ms}, the sender has to say so by sending the batch as its first one: it knows
+ * Checks the sequences of a named producer's batch for duplicates and missing predecessors. Its sequences only rise,
+ * and may have gaps. Several senders may use the name at once, if they send the same records in the same order.
+ *
+ * <p>A batch above all known sequences is new, unless it names a previous sequence that the log lacks. That record
+ * would be lost permanently, because everything below the newest sequence counts as written. If the producer is
+ * unknown, as after {@code producer.id.expiration.ms}, the sender must send the batch as its first, since only it knows
  * whether its earlier batches were acknowledged.
  *
- * <p>A batch wholly below the newest sequence is a duplicate. Its offsets are known where it ends as a remembered batch
- * does, or lies within one without gaps. A batch that is partly new, or reaches over several remembered ones, is
- * refused as out of order: the sender cuts it up, until a piece is new, or a duplicate, or a single record that was
- * certainly skipped and can no longer be written.
+ * <p>A batch entirely below the newest sequence is a duplicate. Its offsets are known if it ends where a cached batch
+ * ends, or lies within one that has no gaps. A batch that is partly new, or spans several cached ones, is refused as
+ * out of order. The sender then splits it until each piece is new, a duplicate, or a single skipped record that can no
+ * longer be written.
  *
- * <p>The log has of each batch the last sequence and the count; the sequence of its first record is remembered by the
- * leader that appended it, and by no other replica. Pure.
+ * <p>The log stores each batch's last sequence and record count. Only the leader that appended a batch knows its first
+ * sequence. Pure.
  */
 final class NamedSequences {
     /** Stands for the offset of a duplicate that is no longer remembered. */
@@ -29,9 +30,9 @@ final class NamedSequences {
     private NamedSequences() {}
 
     /**
-     * Judges a batch.
+     * Checks a batch.
      *
-     * @param known the remembered batches of the producer, the oldest first; null if nothing
+     * @param known the producer's cached batches, oldest first; null if there are none
      */
     static SequenceCheck check(Deque<ProducerStates.Entry> known, BatchHeader batch, SentSequences sent) {
         long base = NamedProducerId.sequence(batch.producerEpoch(), batch.baseSequence());
@@ -112,7 +113,7 @@ final class NamedSequences {
         throw new IllegalStateException("sequence " + asked.last() + " is above all that is known");
     }
 
-    /** Where the records of a batch are in a remembered one that ends at the same sequence or behind. */
+    /** How a batch's records match a cached batch that ends at the same sequence or later. */
     private enum Place {
         EXACT,
         SOMEWHERE,

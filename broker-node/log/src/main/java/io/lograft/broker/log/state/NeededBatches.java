@@ -8,8 +8,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * What compaction has to leave in a log, so that a replica that is filled from it learns the same producer states.
- * Immutable; all arrays are ascending but for the numbers.
+ * The batches and markers that compaction must keep, so that a replica filled from the log rebuilds the same producer
+ * states. Immutable. All arrays are ascending, except the marker numbers.
  */
 public final class NeededBatches {
     private final long[] rememberedLastOffsets;

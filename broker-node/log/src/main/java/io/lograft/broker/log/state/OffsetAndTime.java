@@ -1,4 +1,4 @@
 package io.lograft.broker.log.state;
 
-/** A record found by its time. */
+/** The offset and timestamp of a record found by a timestamp search. */
 public record OffsetAndTime(long offset, long timestampMs) {}

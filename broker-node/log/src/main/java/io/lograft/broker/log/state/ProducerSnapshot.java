@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * The layout of a producer snapshot file, which is Kafka's version 1. Where Kafka writes the last batch of a producer,
- * this writes up to five entries, the oldest first; a reader that keeps the last one sees what Kafka would have
- * written. A {@link SegmentSummary} may follow; Kafka's reader takes its bytes into the checksum and does not look at
- * them otherwise. The field for the coordinator's epoch has the number in the producer's last marker.
+ * Encodes and decodes producer snapshot files, in version 1 of Kafka's format. Kafka writes only a producer's last
+ * batch. This writes up to five, oldest first, so a reader that keeps the last sees what Kafka would have written. A
+ * {@link SegmentSummary} may follow, which Kafka's reader includes in the checksum and otherwise ignores. The
+ * coordinator epoch field holds the number of the producer's last marker.
  */
 public final class ProducerSnapshot {
     private static final short VERSION = 1;
@@ -21,7 +21,7 @@ public final class ProducerSnapshot {
 
     private ProducerSnapshot() {}
 
-    /** Without a summary. */
+    /** Encodes a snapshot without a segment summary. */
     public static byte[] encode(List<ProducerStates.Entry> entries) {
         return encode(entries, Optional.empty());
     }
@@ -48,7 +48,7 @@ public final class ProducerSnapshot {
         return buffer.array();
     }
 
-    /** Empty if the bytes are damaged. */
+    /** Decodes a snapshot, or returns empty if it is damaged. */
     public static Optional<List<ProducerStates.Entry>> decode(byte[] bytes) {
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
         boolean hasHeader = bytes.length >= ENTRIES_POSITION + 4

@@ -18,27 +18,28 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The state of a partition's idempotent producers: epoch and last five batches of each, so that a retried batch is
- * recognised (R7). Pure; owned by the partition loop. A function of the log, but for the times, which are those of the
- * local append and serve expiry only.
+ * The state of a partition's idempotent producers, like Kafka's ProducerStateManager: each one's epoch and last five
+ * batches, so that a retry is recognized (R7). It is derived from the log, except for the local append times, which
+ * serve only expiry. Pure; owned by the partition loop.
  *
- * <p>A producer that is not known here starts at sequence 0, or with the batch that it goes back to after
- * UNKNOWN_PRODUCER: so one that was forgotten (after {@code producer.id.expiration.ms} without an append, or with a
- * deleted topic) goes on. Were any sequence accepted at once, a second batch that overtakes a lost first one would be
- * appended before it. Producers that go by a name have rules of their own, see {@link NamedSequences}.
+ * <p>An unknown producer must start at sequence 0, or with the batch that it rewinds to after UNKNOWN_PRODUCER. So it
+ * can continue after {@code producer.id.expiration.ms} or a topic deletion. Accepting any sequence at once would let a
+ * second batch overtake a lost first one. Named producers have different rules; see {@link NamedSequences}.
  *
- * <p>Of a transactional producer it also has the number in its last marker and the first offset of its open
- * transaction. Every marker in the log is applied: the leader decides which ones are appended. A producer with an open
- * transaction never expires.
+ * <p>For a transactional producer it also holds the number of the last marker and the first offset of the open
+ * transaction. Every marker in the log is applied, because the leader decides which are appended. A producer with an
+ * open transaction never expires.
  */
 public final class ProducerStates {
-    /** How many batches a producer may have under way and retry. */
+    /** The number of batches that a producer may have in flight and retry. */
     public static final int BATCHES_KEPT = 5;
 
     /** Beyond this many transactional producers, idle ones expire early. Flink takes a new one for each checkpoint. */
     static final int PRODUCERS_AIM = 100_000;
 
-    /** How long such a producer is kept in any case: far longer than a request is under way. */
+    /**
+     * The least time that an idle transactional producer is kept, which is far longer than any request is in flight.
+     */
     static final long SURPLUS_KEPT_MS = 600_000;
 
     /**
@@ -63,7 +64,7 @@ public final class ProducerStates {
             long openOffset) {
         static final long FIRST_UNKNOWN = 0;
 
-        /** As the log tells it. */
+        /** Creates an entry from the fields that the log stores. */
         public Entry(
                 long producerId, short epoch, int firstSequence, int lastSequence, long lastOffset, long appendedMs) {
             this(producerId, epoch, firstSequence, lastSequence, lastOffset, appendedMs, FIRST_UNKNOWN, NONE, NONE);
@@ -137,15 +138,18 @@ public final class ProducerStates {
         return check(batch, sent, 0);
     }
 
-    /** The same, but the batches below this offset do not count, unless their producer has a name. */
+    /**
+     * Checks a batch's sequences, ignoring the producer's batches below {@code fromOffset} unless it is a named
+     * producer.
+     */
     public SequenceCheck check(BatchHeader batch, SentSequences sent, long fromOffset) {
         if (!batch.hasProducer() || batch.isControl()) {
             return SequenceCheck.NEW;
         }
         KnownProducer known = producers.get(batch.producerId());
         if (NamedProducerId.isNamed(batch.producerId())) {
-            // A user's producer continues the sequences that were written under its name alone: before the cluster kept
-            // users apart, or before the client signed in.
+            // A user's producer continues the sequences written under its name alone: before the cluster kept users
+            // apart, or before the client authenticated.
             KnownProducer named = known == null && sent.idOfName() != 0 ? producers.get(sent.idOfName()) : known;
             return NamedSequences.check(named == null || named.batches.isEmpty() ? null : named.batches, batch, sent);
         }
@@ -170,7 +174,7 @@ public final class ProducerStates {
         return hasBatch ? checkSameEpoch(known.batches, batch, fromOffset) : checkFirst(batch, sent);
     }
 
-    /** No batch of the producer is known, at most a marker. */
+    /** Checks the batch of a producer that has no known batch, at most a marker. */
     private static SequenceCheck checkFirst(BatchHeader batch, SentSequences sent) {
         if (batch.baseSequence() == 0) {
             return SequenceCheck.NEW;
@@ -339,13 +343,19 @@ public final class ProducerStates {
         expire(namedExpiry, beforeMs, 0);
     }
 
-    /** The same, but keeps the producers that may resend under their name after a restart. */
+    /**
+     * Expires producers that have been idle since before this time, except named ones, which may resend after a
+     * restart.
+     */
     public void expireUnnamed(long beforeMs) {
         expire(plainExpiry, beforeMs, 0);
         expire(transactionalExpiry, beforeMs, 0);
     }
 
-    /** Forgets the oldest of so many parts of the unnamed producers, however recent. Open transactions stay. */
+    /**
+     * Evicts the oldest {@code 1/parts} of the larger queue of unnamed producers, however recent. Open transactions
+     * stay.
+     */
     public void dropOldestUnnamed(int parts) {
         dropOldest(plainExpiry.size() >= transactionalExpiry.size() ? plainExpiry : transactionalExpiry, parts);
     }
@@ -428,7 +438,10 @@ public final class ProducerStates {
         return entries.stream().map(Entry::withoutOpenTransaction).toList();
     }
 
-    /** At most so many entries: all of each producer that is kept, and those that appended last are kept. */
+    /**
+     * Returns at most {@code countMax} entries, preferring the most recently active producers. Each producer is kept or
+     * dropped as a whole.
+     */
     public static List<Entry> newest(List<Entry> entries, int countMax) {
         if (entries.size() <= countMax) {
             return entries;
@@ -455,7 +468,7 @@ public final class ProducerStates {
         return producers.size();
     }
 
-    /** All that is known; of each producer the oldest batch first. */
+    /** Returns all entries, with each producer's oldest batch first. */
     public List<Entry> entries() {
         List<Entry> entries = new ArrayList<>();
         producers.values().forEach(producer -> producer.addEntries(entries));
@@ -468,9 +481,9 @@ public final class ProducerStates {
     }
 
     /**
-     * The states from the batches that end below an offset. Where all that are remembered of a producer lie behind, the
-     * sequence before them tells how far it had come by then. Not for states that {@link #hasTransactions}: the
-     * present does not tell which marker was the last one then.
+     * Returns the producer states as of an offset. If all of a producer's cached batches come later, its state is
+     * derived from the sequence before them. Must not be used if {@link #hasTransactions}, because the last marker at
+     * that offset is unknown.
      */
     public List<Entry> entriesBelow(long offset) {
         List<Entry> below = new ArrayList<>();

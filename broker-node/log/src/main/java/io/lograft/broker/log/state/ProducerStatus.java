@@ -1,15 +1,15 @@
 package io.lograft.broker.log.state;
 
 /**
- * Where a producer stands in one partition. A field that is not known is {@link #NONE}.
+ * A snapshot of one producer's state in a partition. An unknown field is {@link #NONE}.
  *
- * @param epoch of its last batch or marker
- * @param lastSequence of its last batch in that epoch
- * @param timestampMs of its last batch or marker; the time of the local append if only a snapshot tells of it
- * @param markerNumber the transaction's number in its last marker
- * @param openOffset first offset of its open transaction; may be below the log start
- * @param openedMs when that transaction's first batch was appended here, by the wall clock; after a restart or a
- *     truncation a later time
+ * @param epoch the epoch of its last batch or marker
+ * @param lastSequence the last sequence in that epoch
+ * @param timestampMs the timestamp of its last batch or marker; the local append time if it was loaded from a snapshot
+ * @param markerNumber the transaction number in its last marker
+ * @param openOffset the first offset of its open transaction; may be below the log start
+ * @param openedMs the wall-clock time at which that transaction's first batch was appended here; later after a restart
+ *     or a truncation
  */
 public record ProducerStatus(
         long producerId,

@@ -1,4 +1,4 @@
 package io.lograft.broker.log.state;
 
-/** A segment, for people. */
+/** The offset range, size and greatest timestamp of a log segment. */
 public record SegmentInfo(long baseOffset, long nextOffset, long sizeBytes, long maxTimestampMs) {}

@@ -4,17 +4,17 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.FailedResult;
 import io.lograft.model.Failure;
 
-/** The log's verdict on the sequence numbers of a batch that is to be appended. */
+/** The result of checking a produced batch's sequence numbers: new, duplicate or refused. */
 public sealed interface SequenceCheck {
     SequenceCheck NEW = new New();
 
-    /** It continues its producer's sequence, or has no producer: append it. */
+    /** The batch continues its producer's sequence, or has no producer, and may be appended. */
     record New() implements SequenceCheck {}
 
-    /** It is in the log already: answer with these offsets, once they are committed. */
+    /** The batch is already in the log. The response carries these offsets once they are committed. */
     record Duplicate(long firstOffset, long lastOffset) implements SequenceCheck {}
 
-    /** It must not be appended. */
+    /** The batch must not be appended. */
     record Refused(Failure failure) implements SequenceCheck, FailedResult {
         public Refused(ErrorCode code, String message) {
             this(new Failure(code, message));

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * Brings the changes of a source's ACLs and users here. Immutable.
+ * Copies changes to ACLs and users from a mirror's source to this cluster. Immutable.
  *
  * @param entries those of the source that are copied
  * @param notes sentences about what is left out
@@ -114,7 +114,10 @@ record AccessSync(
         return submit(changes());
     }
 
-    /** One entry that cannot be copied must not preserve the rights that the source has taken away. */
+    /**
+     * Applies all changes, or on failure at least the restrictions. One entry that cannot be copied must not preserve
+     * permissions that the source has revoked.
+     */
     private CompletableFuture<Void> applyOrRestrict() {
         return checked()
                 .thenCompose(AccessSync::apply)

@@ -17,11 +17,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Carries out the effects of one promotion, failover or undo. Owned by: its own loop. */
+/** Drives one promotion, failover or undo of a mirror, and carries out its effects. Owned by: its own loop. */
 final class ChangeOverRun implements MirrorLoop.Work {
     private static final long NEVER = Long.MAX_VALUE;
 
-    /** {@code survey} is the last one in which the topics were read-only; empty if none was needed. */
+    /** The result, with the last status collected while the topics were read-only, if one was needed. */
     record Outcome(ChangeOverEffect.Succeed success, Optional<MirrorSurvey> survey) {}
 
     private final MirrorContext context;

@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The promotions and failovers that this broker serves, and the undoing of those that were abandoned. Safe for use by
- * several threads.
+ * Starts the mirror promotions and failovers that operators request at this broker, and undoes abandoned ones.
+ * Thread-safe.
  */
 final class ChangeOverRuns {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeOverRuns.class);
@@ -62,7 +62,7 @@ final class ChangeOverRuns {
                 .thenApply(outcome -> response(request, outcome));
     }
 
-    /** To be called for each new image. */
+    /** Starts the undo of abandoned attempts. Call it for each new image. */
     synchronized void undoAbandoned() {
         running.removeIf(run -> run.loop().isClosed());
         ClusterImage image = context.image();

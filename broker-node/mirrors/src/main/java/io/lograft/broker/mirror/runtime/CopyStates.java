@@ -3,7 +3,7 @@ package io.lograft.broker.mirror.runtime;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.CopyStatus;
 
-/** Makes and reads the messages about the copy of a partition. */
+/** Builds and reads the protobuf status message of a mirrored partition. */
 final class CopyStates {
     private CopyStates() {}
 

@@ -37,7 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks the brokers of this cluster over gRPC. */
+/** Implements {@link MirrorPeers} with gRPC calls to the brokers of this cluster. */
 public record GrpcMirrorPeers(GroupCoordination groups, QueueCoordination queues, PeerCalls peers)
         implements MirrorPeers {
     private static final long REPORT_MS = 2_000;

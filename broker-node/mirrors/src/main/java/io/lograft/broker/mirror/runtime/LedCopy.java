@@ -30,7 +30,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries out the effects of one {@link PartitionCopy}. Owned by: the mirror's fetcher. */
+/**
+ * Runs one mirrored partition that this broker leads. It carries out the effects of its {@link PartitionCopy}: appends
+ * fetched batches, and reports gaps and failures. Owned by: the mirror's fetcher.
+ */
 final class LedCopy {
     private static final Logger LOG = LoggerFactory.getLogger(LedCopy.class);
     private static final long REPORT_RETRY_MS = 1_000;
@@ -104,7 +107,7 @@ final class LedCopy {
         on(new CopyEvent.Interrupted(reason));
     }
 
-    /** This leadership is over. */
+    /** Stops mirroring because this leadership has ended. */
     void retire() {
         isRetired = true;
         on(new CopyEvent.Wanted(false));

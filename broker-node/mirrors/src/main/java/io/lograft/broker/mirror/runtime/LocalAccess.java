@@ -4,7 +4,9 @@ import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MirrorChange;
 import java.util.concurrent.CompletableFuture;
 
-/** The security of a mirror's own cluster. Safe for use by several threads. */
+/**
+ * Lets a mirror check for super users and change ACLs and users in its target cluster, which is this one. Thread-safe.
+ */
 public interface LocalAccess {
     boolean isSuperUser(String user);
 

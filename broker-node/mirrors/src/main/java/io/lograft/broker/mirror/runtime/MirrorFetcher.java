@@ -90,7 +90,7 @@ final class MirrorFetcher implements MirrorLoop.Work {
         storeTimesAtMs = viewAtMs;
     }
 
-    /** The state of a moment ago. Any thread. */
+    /** Returns a recent status report. Callable from any thread. */
     ReportCopiesResponse report() {
         return report;
     }

@@ -10,9 +10,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * A mailbox and a connection to a source, served in turns. It is no {@code EventLoop}, because Kafka's network client
- * needs its owner to wait inside {@link SourceCluster#poll}. Only {@link #run} waits, so the simulator calls {@link #turn}
- * instead. Owned by: its thread, but for the methods that say "any thread".
+ * The event loop of a mirror's thread, with a task queue and a connection to the source cluster. It is not an
+ * {@code EventLoop}, because Kafka's network client needs its owner to wait inside {@link SourceCluster#poll}. Only
+ * {@link #run} blocks, so the simulator calls {@link #turn} instead. Owned by: its thread, except for the methods
+ * marked "any thread".
  */
 public final class MirrorLoop implements Executor, Runnable {
     static final long TURN_MS = 100;
@@ -46,7 +47,7 @@ public final class MirrorLoop implements Executor, Runnable {
         return name;
     }
 
-    /** Any thread. */
+    /** Queues a task, and wakes the loop. Callable from any thread. */
     @Override
     public void execute(Runnable task) {
         mailbox.add(task);
@@ -57,12 +58,12 @@ public final class MirrorLoop implements Executor, Runnable {
         }
     }
 
-    /** For the loop's own thread, which needs no waking. */
+    /** Queues a task from the loop's own thread, without a wake-up. */
     void later(Runnable task) {
         mailbox.add(task);
     }
 
-    /** Any thread. */
+    /** Stops the loop. Callable from any thread. */
     void close() {
         isClosed = true;
         execute(() -> {});

@@ -30,7 +30,7 @@ public interface MirrorPeers {
     /** Creates the queue if it is missing, and returns its topics. Fails with GROUP_NOT_EMPTY if it has workers. */
     CompletableFuture<List<String>> prepareQueue(String queue);
 
-    /** Every record below is finished; -1 if the queue has not started on the partition. */
+    /** Returns the offset below which every record is finished, or -1 if the queue has not started on the partition. */
     CompletableFuture<Long> queueStart(String queue, PartitionId partition);
 
     /** Fails with GROUP_NOT_EMPTY if the queue has workers. */

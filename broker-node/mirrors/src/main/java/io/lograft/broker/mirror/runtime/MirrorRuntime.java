@@ -74,7 +74,7 @@ public final class MirrorRuntime implements AutoCloseable {
         return new MirrorRuntime(context, runtime -> starter);
     }
 
-    /** To be called for each new image. */
+    /** Starts and stops mirror threads to match the metadata. Call it for each new image. */
     public synchronized void follow(ClusterImage image) {
         if (isClosed || (image.mirrors().all().isEmpty() && fetchers.isEmpty())) {
             return;
@@ -125,7 +125,7 @@ public final class MirrorRuntime implements AutoCloseable {
         return new MirrorCreation(context, request, alterAccess).run();
     }
 
-    /** Of all mirrors if the name is empty. */
+    /** Describes the named mirror, or all mirrors if the name is empty. */
     public List<MirrorStatus> describe(String name) {
         return (name.isEmpty()
                         ? context.image().mirrors().all()

@@ -23,14 +23,14 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * What all brokers know of a mirror at one time.
+ * The status of a mirror and its partitions, collected from all live brokers.
  *
  * @param partitions all partitions of its topics, in the order of their names
  * @param isCurrent true if every live broker has answered, from metadata at least as new as this broker's
  */
 record MirrorSurvey(List<CopyStatus> partitions, UpkeepStatus upkeep, boolean isCurrent) {
 
-    /** Asks the live brokers. The future never fails, and completes on any thread. */
+    /** Queries the live brokers. The future never fails, and completes on any thread. */
     static CompletableFuture<MirrorSurvey> of(MirrorContext context, String mirror) {
         ClusterImage image = context.image();
         Map<BrokerId, CompletableFuture<ReportCopiesResponse>> reports = new TreeMap<>();

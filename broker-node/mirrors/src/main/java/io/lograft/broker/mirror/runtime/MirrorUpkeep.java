@@ -27,8 +27,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Copies a mirror's topics, offsets, ACLs and users at intervals, on one broker of the cluster. Owned by: its own loop,
- * but for the methods that say "any thread".
+ * Periodically syncs a mirror's topics, group offsets, schemas, ACLs and users from the source. It runs on one broker
+ * of the cluster. Owned by: its own loop, except for the methods marked "any thread".
  */
 final class MirrorUpkeep implements MirrorLoop.Work {
     private static final int NOTES_MAX = 100;
@@ -36,7 +36,7 @@ final class MirrorUpkeep implements MirrorLoop.Work {
     private static final String TOPICS = "topics";
     private static final String ACCESS = "access";
 
-    /** A copy that keeps up has reached a reading of the offsets after this time. */
+    /** A mirror that keeps up has reached a snapshot of the offsets after this time. */
     private static final long COMMIT_DELAY_MS = 400;
 
     /** Offsets that wait are looked at again this often. */
@@ -85,7 +85,7 @@ final class MirrorUpkeep implements MirrorLoop.Work {
         return loop;
     }
 
-    /** Any thread. */
+    /** Returns the status of the syncs. Callable from any thread. */
     UpkeepStatus status() {
         Offsets last = offsets;
         UpkeepStatus.Builder status = UpkeepStatus.newBuilder()

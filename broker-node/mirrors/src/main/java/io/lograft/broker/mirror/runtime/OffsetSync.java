@@ -40,18 +40,18 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Copies the committed offsets of a source's groups, and the starts of its queues, once the {@link OffsetBarrier} lets them
- * pass. Owned by: its loop, on which its futures complete. They fail if a later try may copy more.
+ * Copies the committed group offsets and queue start offsets of a mirror's source, once the {@link OffsetBarrier} lets
+ * them pass. Owned by: its loop, on which its futures complete. They fail if a retry may copy more.
  */
 final class OffsetSync {
 
     /**
-     * The outcome of one copy.
+     * The outcome of one sync.
      *
-     * @param readAtMs when the offsets that were copied were read; empty if all readings wait
+     * @param readAtMs when the copied offsets were read; empty if all snapshots are still waiting
      * @param groupCount the groups that have offsets for mirrored partitions
      * @param activeAtSource those of them that have members at the source
-     * @param behind the partitions that the newest reading waits for
+     * @param behind the partitions that the newest snapshot waits for
      * @param notes sentences about offsets and queues that are not copied
      */
     record Outcome(
@@ -147,7 +147,7 @@ final class OffsetSync {
                 }));
     }
 
-    /** Commits the offsets of the newest reading that these copies have reached. */
+    /** Commits the offsets of the newest snapshot that these copies have reached. */
     CompletableFuture<Outcome> commitReached(List<CopyReport> reports) {
         ClusterImage image = context.image();
         OffsetBarrier.Copies copies = OffsetBarrier.copies(image, reports);
@@ -275,7 +275,9 @@ final class OffsetSync {
         return groups;
     }
 
-    /** Acts on one group after the other. Returns the lasting refusals, or fails at the end with one that may pass. */
+    /**
+     * Runs the action for each group in turn. Returns the permanent refusals, or fails at the end if any was retriable.
+     */
     private <T> CompletableFuture<SortedMap<String, RefusedException>> forEach(
             SortedMap<String, T> groups, BiFunction<String, T, CompletableFuture<Void>> action) {
         SortedMap<String, RefusedException> refusals = new TreeMap<>();

@@ -22,7 +22,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
-/** The replica here of a mirrored partition, while this broker leads it. Any thread; reads may block. */
+/**
+ * Reads and appends to the local replica of a mirrored partition while this broker leads it. Callable from any thread;
+ * reads may block.
+ */
 record OwnLog(PartitionRuntime replica, ReadView view) {
     private static final long COMMIT_MS_MAX = 30_000;
     private static final long DOWNLOAD_MS_MAX = 30_000;

@@ -12,7 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 
-/** Creates a source's queues here, and keeps their settings and starts current. Owned by: its loop. */
+/**
+ * Creates a mirror source's queues in this cluster, and keeps their settings and start offsets in sync. Owned by: its
+ * loop.
+ */
 final class QueueSync {
     /** A queue that does not change at the source is compared again after this time, in case it has changed here. */
     private static final long RENEWAL_MS = 60_000;

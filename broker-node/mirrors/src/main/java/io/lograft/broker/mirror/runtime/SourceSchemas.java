@@ -11,10 +11,10 @@ import java.util.concurrent.CompletableFuture;
  * any thread, or fail with a {@link RefusedException}. Safe for use by several threads.
  */
 public interface SourceSchemas {
-    /** Asks the source's registry, and copies nothing. */
+    /** Checks that the source's registry responds, without copying anything. */
     CompletableFuture<Void> check();
 
-    /** Yields sentences about what is left out. */
+    /** Copies all schemas, and returns notes on what was left out. */
     CompletableFuture<List<String>> copyAll();
 
     /** Completes once this cluster has the schemas that these records use. It only reads the batches. */

@@ -22,7 +22,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-/** Reads where some topics of a source end, and reads or changes whether they are read-only. For the source's thread. */
+/**
+ * Reads the end offsets of topics at a mirror's source, and reads or sets their {@code read.only} setting. Use it on
+ * the thread that polls the source.
+ */
 record SourceTopics(Mirror mirror, SourceCluster source, Collection<String> topics) {
     private static final String READ_ONLY = TopicSettingTable.READ_ONLY.topicKey();
 
@@ -84,7 +87,7 @@ record SourceTopics(Mirror mirror, SourceCluster source, Collection<String> topi
         return Boolean.parseBoolean(settings.values().get(READ_ONLY)) ? Access.READ_ONLY : Access.WRITABLE;
     }
 
-    /** Changes one topic after the other, as long as that is still wanted. Fails for trouble that may pass. */
+    /** Changes the topics one by one, while that is still wanted. Fails on a transient error. */
     CompletableFuture<ChangeOverEvent.Altered> setReadOnly(boolean isReadOnly, BooleanSupplier isWanted) {
         Optional<String> value = isReadOnly ? Optional.of("true") : Optional.empty();
         SortedMap<String, String> refusals = new TreeMap<>();

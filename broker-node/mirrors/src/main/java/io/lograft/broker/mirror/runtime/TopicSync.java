@@ -28,7 +28,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
-/** Brings a mirror's topics, their partition counts and their settings to what the source has. Immutable. */
+/** Creates a mirror's topics, and syncs their partition counts and settings with the source. Immutable. */
 final class TopicSync {
     private final MirrorContext context;
     private final Mirror mirror;

@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Compares the records of a partition with the source's, at the partition's leader and for a few seconds. It leaves out
- * what either side has deleted, and what is not copied yet. For one request, whose thread it blocks.
+ * Verifies a mirrored partition by comparing its records with the source's, at its leader and for a few seconds per
+ * request. It skips what either side has deleted, and what is not copied yet. It blocks the request's thread.
  */
 record Verification(MirrorContext context, VerifyMirrorRequest request) {
     private static final long WORK_MS = 5_000;

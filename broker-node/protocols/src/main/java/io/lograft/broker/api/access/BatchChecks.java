@@ -44,7 +44,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Requests about several things, of which each is allowed or refused by itself. */
+/**
+ * Authorizes gRPC requests that name several topics, partitions or groups. Each item is allowed or denied separately.
+ */
 final class BatchChecks {
     private BatchChecks() {}
 
@@ -171,7 +173,8 @@ final class BatchChecks {
     }
 
     /**
-     * Offsets that were allowed are shown even if the right goes meanwhile, or the consumer would reset its position.
+     * Authorizes an offset fetch. Allowed offsets are returned even if the permission is revoked during the call,
+     * because the consumer would otherwise reset its position.
      */
     static void fetchOffsets(Judging<FetchOffsetsResponse> call, FetchOffsetsRequest request) {
         Set<ByteString> allowed = new HashSet<>();

@@ -6,9 +6,11 @@ import io.lograft.model.Failure;
 import io.lograft.proto.v1.LogServiceGrpc;
 
 /**
- * Says what becomes of clients' calls while a broker is cut off from its cluster. Their streams end, because they would
- * stay silent. The simple API is also refused, as its clients rely on this broker to find the leaders. Other clients
- * choose their brokers themselves, and may come back for what only this one has.
+ * Decides which gRPC calls of clients are ended or rejected while a broker is cut off from its cluster.
+ *
+ * <p>Open streams are ended, because they would stay silent. New calls of the simple API are rejected, because its
+ * clients rely on this broker to find the leaders. Other clients choose their brokers themselves, and may come back for
+ * data that only this broker has.
  */
 final class CutOffCalls {
     static final Failure FAILURE = new Failure(
@@ -20,7 +22,10 @@ final class CutOffCalls {
         return LogServiceGrpc.SERVICE_NAME.equals(method.getServiceName());
     }
 
-    /** A relayed stream is another broker's to end, and gRPC's own services do not depend on the cluster. */
+    /**
+     * Returns whether an open call of this method is ended. A relayed stream is left to the broker that serves it, and
+     * gRPC's built-in services do not depend on the cluster.
+     */
     static boolean isEnded(MethodDescriptor<?, ?> method) {
         return method.getFullMethodName().startsWith("lograft.")
                 && !method.getType().serverSendsOneMessage()

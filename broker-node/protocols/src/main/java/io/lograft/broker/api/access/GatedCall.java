@@ -32,15 +32,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One call as its service sees it. A request waits here for the sign-in, for a new leader and for the quota, and is judged before it is
- * passed on. A service asks for the next message only after that, which holds the client back. A request that finds no
- * room to wait is served on credit; then the next request, or the end of the call, waits in its place.
+ * Wraps one gRPC call, and authorizes and throttles each request before the service sees it.
  *
- * <p>Events of the network, of sign-ins and of timers run one at a time. Sending and ending exclude each other.
+ * <p>A request waits here for authentication, for a new leader and for the quota. The service requests the next message
+ * only after that, which gives backpressure. If there is no memory for a request to wait in, it is served "on credit":
+ * the next request, or the end of the call, waits instead.
+ *
+ * <p>Network, authentication and timer events run one at a time. Sending and ending are mutually exclusive.
  */
 final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerCall<Q, R> {
     private static final Logger LOG = LoggerFactory.getLogger(GatedCall.class);
-    /** About what a call takes beside its request. */
+    /** The approximate memory of a call, excluding its request. */
     private static final int CALL_BYTES = 4 << 10;
 
     private final RpcRule<Q, R> rule;
@@ -58,16 +60,16 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
     private boolean isGone;
     private boolean hasSentHeaders;
 
-    /** Of the first waiting request; null until its turn has come. */
+    /** The first waiting request's wait for a new leader. Null until that request is processed. */
     private CompletableFuture<Void> leaderWait;
-    /** Steps of the service that wait until a request served on credit is paid for. */
+    /** Actions of the service that are deferred until the throttle time of a request served on credit has passed. */
     private final Queue<Runnable> deferred = new ArrayDeque<>();
 
     /** The service has done all its work, though the end of the call may be deferred. */
     private volatile boolean isFinished;
 
     private volatile Judging<R> judging;
-    /** The gate has ended the call. */
+    /** Whether the interceptor has ended the call. */
     private volatile boolean isEnded;
     /** The service has ended the call. */
     private volatile boolean isClosed;
@@ -90,7 +92,7 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
         this.over = over;
     }
 
-    /** The caller is known: lets the service begin. */
+    /** Starts the service once the caller is authenticated. */
     void start(Caller caller, Supplier<ServerCall.Listener<Q>> beginning) {
         events.execute(() -> {
             if (!isGone && !isEnded) {
@@ -142,7 +144,7 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
         return service != null && !isEnded && !isGone;
     }
 
-    /** Relayed bytes wait at the broker that they are for. */
+    /** Returns whether the request is throttled here. Relayed bytes are throttled by their target broker. */
     private boolean mustWait(Q request) {
         return request instanceof Message && isHeldBack(quota());
     }
@@ -189,7 +191,10 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
         return quotaHold.waits(judging.caller(), quota(), bytes);
     }
 
-    /** A call whose own deadline comes first gets BUSY: unlike a timeout, that says that nothing was done. */
+    /**
+     * Notifies the client of throttling. Fails the call with BUSY if its deadline is near: unlike a timeout, BUSY
+     * guarantees that nothing was done.
+     */
     private void hold() {
         sendNotice();
         if (isDeadlineNear()) {
@@ -271,8 +276,8 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
     }
 
     /**
-     * Ends the call if its sign-in or a right that it uses is gone. Its client calls again, and learns then whether it
-     * may.
+     * Ends the call if its credentials or a permission that it uses are no longer valid. The client retries, and then
+     * learns whether it is still allowed.
      */
     void judgeAgain() {
         events.execute(() -> {

@@ -41,14 +41,15 @@ import java.util.function.IntPredicate;
 import javax.net.ssl.SSLSession;
 
 /**
- * Finds out whose each call is, and puts its method's rule between it and the service. Safe for use by several threads.
+ * Authenticates every gRPC call, and applies the {@link RpcRule} of its method before the service sees a request.
+ * Thread-safe.
  */
 public final class GrpcGate extends ServerTransportFilter implements ServerInterceptor {
     private static final Attributes.Key<Peer> PEER = Attributes.Key.create("peer");
 
     /**
-     * The facts of a connection. A refused certificate is judged again at each call, as its authority may have come
-     * since.
+     * The state of a connection. A rejected certificate is checked again on each call, because its CA may have been
+     * added since.
      */
     private record Peer(String host, boolean isEncrypted, Lazy<Identity> certified, ConnectionMeters meters) {}
 
@@ -63,9 +64,9 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
     private volatile boolean isCutOff;
 
     /**
-     * Judges open calls again from now on.
+     * Creates the interceptor, and starts reauthorizing open calls periodically.
      *
-     * @param mayUsePlaintext true for the id of a broker that is taken at its word
+     * @param mayUsePlaintext whether a plaintext peer that claims this broker id is trusted without proof
      */
     public GrpcGate(
             Logins logins,
@@ -86,7 +87,7 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
         }
     }
 
-    /** Ends and refuses the {@link CutOffCalls}. Calling it again changes nothing. */
+    /** Ends and rejects client calls as {@link CutOffCalls} specifies. Idempotent. */
     public void sendClientsAway() {
         if (!isCutOff) {
             isCutOff = true;
@@ -96,7 +97,7 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
         }
     }
 
-    /** Takes back {@link #sendClientsAway}. */
+    /** Undoes {@link #sendClientsAway}. */
     public void takeClients() {
         isCutOff = false;
     }
@@ -181,8 +182,8 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
     }
 
     /**
-     * Serves the empty request in the place of a stranger's, which could take megabytes. All services are as healthy as
-     * their broker.
+     * Serves an empty health check instead of reading an unauthenticated client's request, which could be megabytes
+     * long. All services are as healthy as their broker.
      */
     private static <Q, R> ServerCall.Listener<Q> answerUnread(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {

@@ -16,9 +16,10 @@ import io.lograft.wire.CallHeaders;
 import io.lograft.wire.GrpcErrors;
 
 /**
- * Counts one gRPC call, by method and by client. Brokers' own calls do not count. Neither do the calls that the simple
- * API makes for a client, whose own call has been counted. A relayed call counts at the broker that serves it. Safe for
- * use by several threads.
+ * Records the metrics of one gRPC call, by method and by client. Thread-safe.
+ *
+ * <p>Calls between brokers are not counted. Neither are calls that the simple API makes for a client, whose original
+ * call is already counted. A relayed call is counted by the broker that serves it.
  */
 final class GrpcUsage {
     private final Gatekeeper gatekeeper;
@@ -41,7 +42,7 @@ final class GrpcUsage {
         this.method = method;
     }
 
-    /** The caller is known. Returns its meter. */
+    /** Attributes the call to its authenticated caller, and returns that client's meter. */
     synchronized ClientMeter identified(Identity who, String clientId, Metadata headers, ConnectionMeters connection) {
         isIdentified = true;
         boolean isOnBehalf = headers.containsKey(CallHeaders.ON_BEHALF_OF);
@@ -75,14 +76,14 @@ final class GrpcUsage {
         }
     }
 
-    /** A request that could not be decoded is no message. */
+    /** Returns the serialized size, or 0 for a request that could not be decoded. */
     private static int sizeOf(Object message) {
         return message instanceof Message decoded ? decoded.getSerializedSize() : 0;
     }
 
-    /** The broker ends the call. */
+    /** Records the duration and the error of a call that the broker ends. */
     void ended(Status status, Metadata trailers) {
-        // A caller whose sign-in failed is no client, but the failure counts.
+        // A failed authentication is counted for the method, but not for any client.
         RequestMeters.Kind counted = isIdentified ? kind : gatekeeper.requests().ofGrpc(method.getBareMethodName());
         if (counted == null) {
             return;
@@ -96,7 +97,7 @@ final class GrpcUsage {
         }
     }
 
-    /** The call is over, whichever side has ended it. */
+    /** Releases the call's meters, whichever side has ended it. */
     synchronized void gone() {
         isGone = true;
         if (ofThisCall != null) {

@@ -16,7 +16,10 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
-/** The state of one call, as its method's rule uses it. Owned by: the call's events. */
+/**
+ * The authorization state of one gRPC call, with which an {@link RpcRule} checks permissions and responds to denied
+ * items. Owned by: the call's events, which run one at a time.
+ */
 final class Judging<R> {
     private final Caller caller;
     private final Consumer<R> client;
@@ -34,39 +37,45 @@ final class Judging<R> {
         return caller;
     }
 
-    /** Ends the call without this right. */
+    /** Ends the call unless the caller has this permission. */
     void demand(Operation operation, Resource resource) {
         caller.refusal(operation, resource).ifPresent(RefusedException::raise);
     }
 
-    /** The same for a change, whose request the audit log shows. */
+    /** Ends the call unless the caller has this permission. For changes: the audit log includes the request. */
     void demand(Operation operation, Resource resource, Object request) {
         caller.refusal(operation, resource, () -> RequestDetails.of(request)).ifPresent(RefusedException::raise);
     }
 
-    /** The call goes on reading this without further requests, so it ends when the right does. */
+    /**
+     * Records that the call keeps reading this resource without further requests, so that it ends if the permission is
+     * revoked.
+     */
     void reads(Resource resource) {
         if (caller.gatekeeper().isEnforcing()) {
             read.add(resource);
         }
     }
 
-    /** Only the first request of a stream has the producer's name, so the call ends when the right to it does. */
+    /**
+     * Authorizes a producer name, which only the first request of a stream carries. The call ends if that permission is
+     * revoked.
+     */
     void writesAs(String name) {
         caller.refusalToWriteAs(name).ifPresent(RefusedException::raise);
         producerName = producerName.or(() -> Optional.of(name));
     }
 
-    /** Answers in the service's place; a call with one answer ends by it. */
+    /** Sends a response without involving the service. This ends a call that has a single response. */
     void answer(R answer) {
         client.accept(answer);
     }
 
     /**
-     * Judges a batch item by item, where the answer has one result for each item, in their order.
+     * Authorizes the items of a request one by one. The response must have one result for each item, in order.
      *
-     * @param refused the result of an item that the service is not to see
-     * @return the other items; where none is left, the call is answered
+     * @param refused gives the result of a denied item, which the service will not see
+     * @return the allowed items; if all are denied, the response is sent at once
      */
     <I, O> List<I> each(
             List<I> items,
@@ -96,12 +105,12 @@ final class Judging<R> {
         completion = change;
     }
 
-    /** The service's answer as the judging of its request has it changed. */
+    /** Applies to the service's response the changes that authorization requires, such as adding the denied items. */
     R completed(R served) {
         return completion.apply(served);
     }
 
-    /** Why the call may not go on. */
+    /** Checks the credentials and permissions again, and returns a failure if the call must end. */
     Optional<Failure> lapse() {
         Rights now = caller.gatekeeper().rights();
         boolean haveRightsChanged = !now.equals(judgedBy);

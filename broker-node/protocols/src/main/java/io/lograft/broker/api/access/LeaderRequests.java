@@ -10,11 +10,11 @@ import io.lograft.proto.v1.ProduceRequest;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds the partitions whose leader a request is meant for. */
+/** Extracts the partitions from a gRPC request that must be served by their leader. */
 final class LeaderRequests {
     private LeaderRequests() {}
 
-    /** Empty for a request that any broker or a coordinator answers. */
+    /** Returns the request's partitions, or none if any broker or a coordinator serves it. */
     static List<PartitionId> partitionsOf(Object request) {
         List<PartitionId> named = new ArrayList<>();
         switch (request) {

@@ -29,11 +29,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Calls this broker's gRPC services for a client of another front, without a network. Each call passes its method's
- * {@link RpcRule}, so it has the rights, quotas and audit lines of the same call over gRPC.
+ * Invokes this broker's gRPC services in process, for clients of another protocol such as REST. Each call passes its
+ * method's {@link RpcRule}, so it has the same ACLs, quotas and audit entries as over gRPC.
  *
- * <p>All requests of a call are judged before the service sees the first. So a denial or a quota never cuts a write in
- * two. Safe for use by several threads.
+ * <p>All requests of a call are authorized before the service sees the first. So a denial or a quota never causes a
+ * partial write. Thread-safe.
  */
 public final class LocalCalls {
     private static final long LOOK_MS = 50;
@@ -42,7 +42,7 @@ public final class LocalCalls {
     private final BooleanSupplier isCutOff;
     private final Duration feedingMax;
 
-    /** {@code feedingMax}: how long a service may take to accept the requests of a call. The call is cancelled then. */
+    /** Creates an invoker that cancels a call if the service has not accepted all its requests within the timeout. */
     public LocalCalls(List<BindableService> services, BooleanSupplier isCutOff, Duration feedingMax) {
         this.feedingMax = feedingMax;
         this.isCutOff = isCutOff;
@@ -74,7 +74,7 @@ public final class LocalCalls {
             }));
         }
         if (rule.givesRecords()) {
-            // The call may have waited for longer than its sign-in or its right has lasted.
+            // The credentials or permissions may have been revoked while the call waited.
             judging.lapse().ifPresent(RefusedException::raise);
         }
         return exchange.responses().stream()
@@ -101,7 +101,10 @@ public final class LocalCalls {
         return ((ServerMethodDefinition<Q, R>) methods.get(method.getFullMethodName())).getServerCallHandler();
     }
 
-    /** One call as its service sees it. The service may use any thread, and gets its events on the caller's. */
+    /**
+     * The server side of one in-process call. The service may use it from any thread, and gets its events on the
+     * calling thread.
+     */
     private static final class Exchange<Q, R> extends ServerCall<Q, R> {
         private final MethodDescriptor<Q, R> method;
         private final Duration feedingMax;

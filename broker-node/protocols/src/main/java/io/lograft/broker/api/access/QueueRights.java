@@ -31,11 +31,13 @@ import io.lograft.wire.WireBytes;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The rights of the calls about queues. A queue has the rights of the group of its name. */
+/** Authorizes the gRPC calls for queues (share groups). A queue uses the ACLs of the group with the same name. */
 final class QueueRights {
     private QueueRights() {}
 
-    /** The stream ends when one of its rights does, and its leases return. */
+    /**
+     * Authorizes a request of a lease stream. If a permission is revoked, the stream ends and its leases are released.
+     */
     static void lease(Judging<LeaseRecordsResponse> call, LeaseRecordsRequest request) {
         if (request.hasStart()) {
             StreamChecks.read(call, Resource.group(request.getStart().getQueue()));
@@ -61,13 +63,13 @@ final class QueueRights {
         request.getTopicsList().forEach(topic -> call.demand(DESCRIBE, Resource.topic(topic)));
     }
 
-    /** A refusal may name a topic's retention. */
+    /** Authorizes creating a queue. The topics need DESCRIBE, because an error message may reveal their retention. */
     static void create(Judging<CreateQueueResponse> call, CreateQueueRequest request) {
         call.demand(Operation.ALTER_CONFIGS, Resource.group(request.getQueue()), request);
         request.getTopicsList().forEach(topic -> call.demand(DESCRIBE, Resource.topic(topic)));
     }
 
-    /** An explanation shows keys, so it needs the right to read the topic. */
+    /** Authorizes a queue command. An explanation shows record keys, so it needs READ on the topic. */
     static void command(Judging<CommandQueueResponse> call, CommandQueueRequest request) {
         boolean isDescription = request.getKind() == CommandQueueRequest.Kind.KIND_DESCRIBE;
         boolean isQuestion = isDescription || request.getKind() == CommandQueueRequest.Kind.KIND_EXPLAIN;
@@ -97,7 +99,10 @@ final class QueueRights {
         return topics.stream().filter(caller::maySee).toList();
     }
 
-    /** The topics that a queue has by itself are judged where the gateway reads them on the caller's behalf. */
+    /**
+     * Authorizes a worker's stream. The queue's configured topics are authorized later, when the gateway reads them on
+     * the caller's behalf.
+     */
     static void work(Judging<WorkResponse> call, WorkRequest request) {
         if (request.hasStart()) {
             read(call, request.getStart().getQueue(), request.getStart().getTopicsList());

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Describes a request for a change in the audit log. Its maps are settings. Pure. */
+/** Formats a gRPC change request for the audit log. Map fields are treated as settings. Pure. */
 final class RequestDetails {
     private RequestDetails() {}
 
@@ -24,7 +24,7 @@ final class RequestDetails {
                 .collect(Collectors.joining(", "));
     }
 
-    /** Partition 0 and broker 0 are the defaults of their fields, and are shown all the same. */
+    /** Returns the values of a field, including protobuf defaults such as partition 0 and broker 0. */
     private static Stream<?> values(Message message, Descriptors.FieldDescriptor field) {
         if (field.isRepeated()) {
             return ((List<?>) message.getField(field)).stream();

@@ -21,8 +21,8 @@ import java.util.function.Function;
 import java.util.function.ToIntBiFunction;
 
 /**
- * The rights that one method needs, the filter of its answers, and its quota. Put together once in {@link RpcRules},
- * and only read from then on.
+ * Specifies the required permissions, the response filter and the quota of one gRPC method. Built once in
+ * {@link RpcRules}, and read-only afterwards.
  */
 final class RpcRule<Q, R> {
     /** The callers that may begin a call. */
@@ -33,7 +33,7 @@ final class RpcRule<Q, R> {
         NOBODY
     }
 
-    /** No service takes more, and a refused item costs more than it took to send. */
+    /** The most items in a repeated field. No service accepts more, and denying an item costs more than sending it. */
     private static final int ITEMS_MAX = 100_000;
 
     private final Audience audience;
@@ -47,7 +47,7 @@ final class RpcRule<Q, R> {
         this.audience = audience;
     }
 
-    /** A step that returns what the service gets of a request, or throws {@link RefusedException}. */
+    /** Adds a step that returns the allowed part of a request, or throws {@link RefusedException}. */
     RpcRule<Q, R> passes(BiFunction<Judging<R>, Q, Q> step) {
         steps.add(step);
         return this;
@@ -76,13 +76,13 @@ final class RpcRule<Q, R> {
         return checks((call, request) -> call.demand(operation, Resource.transactionalId(id.apply(request))));
     }
 
-    /** Leaves out of each answer what the caller may not see. */
+    /** Sets the filter that removes from each response what the caller may not see. */
     RpcRule<Q, R> shows(BiFunction<Caller, R, R> part) {
         visible = part;
         return this;
     }
 
-    /** An answer that tells the client of a stream why no other comes. */
+    /** Sets the response that notifies a streaming client that it is being throttled. */
     RpcRule<Q, R> saysWhileHeld(R answer) {
         notice = Optional.of(answer);
         return this;
@@ -121,12 +121,15 @@ final class RpcRule<Q, R> {
         return quota == Quota.Kind.CONSUMER_BYTE_RATE;
     }
 
-    /** A stream of records is slowed by its answers; its commits and releases must not wait. */
+    /**
+     * Returns the quota that throttles requests. A consumer's stream is throttled on its responses instead, because its
+     * commits and releases must not wait.
+     */
     Quota.Kind quotaOfRequests(MethodDescriptor<Q, R> method) {
         return givesRecords() && !method.getType().serverSendsOneMessage() ? Quota.Kind.REQUEST_PERCENTAGE : quota;
     }
 
-    /** Throws {@link RefusedException} where the method is not for such callers. */
+    /** Throws {@link RefusedException} if the caller is not in the method's audience. */
     void admit(Caller caller) {
         if (audience == Audience.NOBODY) {
             refuse(caller, "has no rule that says who may call it");
@@ -145,8 +148,8 @@ final class RpcRule<Q, R> {
     }
 
     /**
-     * An undecoded request is passed on: bytes are judged by the broker that they are relayed to, and a malformed
-     * request ends its call.
+     * Authorizes a request, charges the quota, and returns the allowed part. An undecoded request is returned
+     * unchanged: relayed bytes are authorized by their target broker, and a malformed request ends its call.
      */
     Q judge(Judging<R> call, Q request) {
         if (!(request instanceof Message message)) {

@@ -65,8 +65,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The rule of every gRPC method; {@code docs/operations/security.md} has the same for people. A method without one is
- * refused.
+ * The table of the permissions and quotas of all gRPC methods, as documented in {@code docs/operations/security.md}. A
+ * method without a rule is denied.
  */
 final class RpcRules {
     private static final Map<String, RpcRule<?, ?>> RULES = new HashMap<>();
@@ -105,7 +105,7 @@ final class RpcRules {
     }
 
     private static void records() {
-        // An id opens nothing, and the denial of a batch can name the topic.
+        // A producer id grants no access, and denying a batch later gives an error that names the topic.
         users(ProduceServiceGrpc.getAllocateProducerIdMethod());
         users(ProduceServiceGrpc.getProduceMethod())
                 .passes(StreamChecks::produce)
@@ -186,7 +186,7 @@ final class RpcRules {
                 .onGroup(DESCRIBE, request -> request.getQueue())
                 .shows(QueueRights::described);
         users(QueueServiceGrpc.getCommandQueueMethod()).checks(QueueRights::command);
-        // The service judges the topics, as only the queue's store knows them.
+        // The service authorizes the topics, because only the queue's store knows them.
         users(QueueServiceGrpc.getRedriveQueueMethod()).onGroup(READ, request -> request.getQueue());
         users(QueueServiceGrpc.getResetQueueMethod()).checks(QueueRights::reset);
         users(QueueServiceGrpc.getDeleteQueueMethod()).onGroup(DELETE, request -> request.getQueue());
@@ -194,7 +194,7 @@ final class RpcRules {
         users(LogServiceGrpc.getReceiveOneMethod())
                 .checks(QueueRights::receiveOne)
                 .readsRecords();
-        // The topic is in the receipt, and is judged where the gateway settles on the caller's behalf.
+        // The topic is in the receipt, and is authorized when the gateway settles on the caller's behalf.
         users(LogServiceGrpc.getSettleOneMethod()).onGroup(READ, request -> request.getQueue());
     }
 
@@ -301,7 +301,7 @@ final class RpcRules {
     }
 
     private static void restores() {
-        // The right to create a topic must not reveal the records that somebody has deleted.
+        // The permission to create a topic must not reveal deleted records.
         users(RestoreServiceGrpc.getRestoreTopicMethod())
                 .checks((call, request) -> {
                     call.demand(ALTER, Resource.CLUSTER, request);
@@ -313,7 +313,7 @@ final class RpcRules {
                 })
                 .changesMetadata();
         users(RestoreServiceGrpc.getFindDeletedTopicMethod()).onCluster(DESCRIBE);
-        // The right to delete a topic must not be enough to make that final.
+        // The permission to delete a topic must not be enough to make the deletion irreversible.
         users(RestoreServiceGrpc.getPurgeTopicMethod())
                 .checks((call, request) -> {
                     call.demand(ALTER, Resource.CLUSTER, request);
@@ -330,7 +330,7 @@ final class RpcRules {
                 .changesMetadata();
     }
 
-    /** The service judges each subject itself, in the same way as for the REST API. */
+    /** Adds the schema registry's rules. The service authorizes each subject itself, as it does for the REST API. */
     private static void schemas() {
         SchemaServiceGrpc.getServiceDescriptor().getMethods().forEach(method -> users(method));
         SchemaLogServiceGrpc.getServiceDescriptor().getMethods().forEach(method -> brokers(method));

@@ -32,7 +32,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Serves {@code SecurityService}, behind the gate. Safe for use by several threads. */
+/**
+ * Serves the gRPC {@code SecurityService}, which manages users, ACLs and quotas. Requires {@link GrpcGate} in front of
+ * it. Thread-safe.
+ */
 public final class SecurityServiceApi extends SecurityServiceGrpc.SecurityServiceImplBase {
     private static final String FREE_NAME = "no ACL guards this name, so a named producer may use it";
 
@@ -40,7 +43,7 @@ public final class SecurityServiceApi extends SecurityServiceGrpc.SecurityServic
     private final AccessChanges changes;
     private final Supplier<CompletableFuture<List<BrokerProtection>>> survey;
 
-    /** The survey asks each live broker how it is secured. */
+    /** Creates the service. The supplier queries each live broker for its security settings. */
     public SecurityServiceApi(
             Gatekeeper gatekeeper, AccessChanges changes, Supplier<CompletableFuture<List<BrokerProtection>>> survey) {
         this.gatekeeper = gatekeeper;
@@ -135,7 +138,7 @@ public final class SecurityServiceApi extends SecurityServiceGrpc.SecurityServic
         }
     }
 
-    /** The gate ends the call with it. */
+    /** Returns an exception with which the interceptor ends the call. */
     private static RefusedException invalid(String why) {
         return new RefusedException(ErrorCode.INVALID_REQUEST, why);
     }

@@ -15,8 +15,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Says which calls a broker serves before it has the cluster's metadata: those by which operators find out why it has
- * none. It refuses all others at once, so that clients try the next broker, as they do after a stopped one.
+ * Decides which gRPC calls a starting broker serves before it has the cluster metadata. It serves those that help
+ * operators find out why. It rejects all others at once, so that clients try the next broker, as if this one were
+ * stopped.
  */
 final class StartingCalls {
     private static final Set<String> SERVICES = Set.of(

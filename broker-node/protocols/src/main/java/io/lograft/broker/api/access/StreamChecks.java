@@ -30,8 +30,8 @@ import io.lograft.wire.WireBytes;
 import java.util.Optional;
 
 /**
- * Calls that carry records. The streams of the SDK are shared by many topics, so a refusal is that of one batch or
- * partition.
+ * Authorizes the gRPC calls that produce or consume records. An SDK stream is shared by many topics, so a denial there
+ * fails only one batch or partition.
  */
 final class StreamChecks {
     private static final int HEAD_BYTES = BatchHeader.PRODUCER_ID_POSITION + Long.BYTES;
@@ -64,7 +64,7 @@ final class StreamChecks {
         return allowed.build();
     }
 
-    /** Such batches choose their offsets, which is more than to write. */
+    /** Authorizes an append at a chosen offset, which needs ALTER as well as WRITE. */
     static void append(Judging<AppendAtOffsetResponse> call, AppendAtOffsetRequest request) {
         BatchChecks.refusal(call, WRITE, request.getTopicId())
                 .or(() -> BatchChecks.refusal(call, ALTER, request.getTopicId()))
@@ -103,7 +103,10 @@ final class StreamChecks {
         }
     }
 
-    /** The service judges each record's topic. Ending the stream here would drop the answers to earlier requests. */
+    /**
+     * Authorizes the producer name only. The service authorizes each record's topic, because ending the stream here
+     * would drop the responses to earlier requests.
+     */
     static void publishBatch(Judging<PublishBatchResponse> call, PublishBatchRequest request) {
         if (!request.getProducerName().isEmpty()) {
             call.writesAs(request.getProducerName());
@@ -114,7 +117,10 @@ final class StreamChecks {
         read(call, Resource.topic(request.getTopic()));
     }
 
-    /** A group is read on the caller's behalf, so a pattern is judged where it is matched and fetched. */
+    /**
+     * Authorizes a subscription. A group is read on the caller's behalf, so a topic pattern is authorized later, when
+     * it is matched and fetched.
+     */
     static void subscribe(Judging<SubscribeResponse> call, SubscribeRequest request) {
         SubscribeRequest.Start start = request.getStart();
         if (!start.getGroup().isEmpty()) {

@@ -16,7 +16,10 @@ import io.lograft.proto.v1.TransactRequest;
 import io.lograft.proto.v1.TransactionHandle;
 import io.lograft.proto.v1.TransactionStatus;
 
-/** The rights that a transaction needs besides that on its id, and what a caller may see of transactions. */
+/**
+ * Authorizes the topics and groups in gRPC transaction calls, and filters their responses by the caller's ACLs. These
+ * checks add to the one on the transactional id.
+ */
 final class TransactionRights {
     private TransactionRights() {}
 

@@ -26,11 +26,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** The part of an answer that its caller may see. */
+/** Removes from gRPC responses the topics, groups and settings that the caller's ACLs do not let it see. */
 final class Visible {
     private Visible() {}
 
-    /** Every client needs the brokers, and health is no secret; the names of topics are. */
+    /** Hides topic names. The brokers and the cluster's health are visible to every client. */
     static DescribeClusterResponse cluster(Caller caller, DescribeClusterResponse all) {
         return caller.may(DESCRIBE, Resource.CLUSTER)
                 ? all
@@ -71,7 +71,7 @@ final class Visible {
                 .build();
     }
 
-    /** A failure is about a name that the caller has said. */
+    /** Filters topic descriptions. Failures are kept, because they contain only names that the caller sent. */
     private static List<TopicDescription> described(Caller caller, List<TopicDescription> topics) {
         return topics.stream()
                 .filter(topic -> topic.hasFailure() || caller.maySee(topic.getName()))

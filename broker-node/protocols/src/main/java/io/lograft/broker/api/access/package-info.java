@@ -1,2 +1,5 @@
-/** The gate in front of all gRPC services, its rule for each method, and the service for users and rights. */
+/**
+ * Authentication, authorization and quotas for all gRPC services. Contains the interceptor, the access rule of each
+ * method, and the service that manages users and ACLs.
+ */
 package io.lograft.broker.api.access;

@@ -60,7 +60,10 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Changes of the cluster on behalf of administrators. Safe for use by several threads. */
+/**
+ * Serves the gRPC {@code AdminService}: topic changes, elections, reassignments, draining and quorum changes.
+ * Thread-safe.
+ */
 public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase {
     /** Serves the calls about leaders and fencing. Answers the client itself. Safe for several threads. */
     public interface Leadership {
@@ -96,11 +99,11 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
     private final Deletion deletion;
 
     /**
-     * Hands everything to the controller.
+     * Creates the service, which submits all changes to the controller.
      *
      * @param state this broker's view of the cluster
-     * @param changes turns requests about topics into commands
-     * @param quorum the metadata quorum's part
+     * @param changes turns topic requests into commands
+     * @param quorum serves the calls about the metadata quorum
      * @param leadership serves the calls about leaders and fencing
      * @param assignment serves reassignments
      * @param deletion serves deletions of records
@@ -148,7 +151,7 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
                 all -> CreateTopicsResponse.newBuilder().addAllResults(all).build());
     }
 
-    /** A broker that is down gets no replica of a new topic, which is less safe until it has got one. */
+    /** Adds a warning if the new topic has fewer replicas than the default, because brokers are down. */
     private TopicResult withWarning(NewTopic asked, TopicResult made) {
         ClusterImage image = state.image();
         int known = image.replicaBrokers().size();
@@ -271,7 +274,7 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
         quorum.transferLeadership(request, client);
     }
 
-    /** Ends the call where the request as a whole makes no sense. */
+    /** Rejects the call and returns true if it names no topic, too many, or one twice. */
     private static boolean isRefused(List<String> names, StreamObserver<?> client) {
         String why = null;
         if (names.isEmpty()) {

@@ -1,2 +1,2 @@
-/** Changes of the cluster that administrators ask for by gRPC. */
+/** The gRPC service through which administrators change the cluster. */
 package io.lograft.broker.api.admin;

@@ -12,14 +12,14 @@ import io.lograft.proto.v1.RebalanceClusterResponse;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** The controller's status and plans as clients get them. Pure. */
+/** Converts the partition balancer's status and plans to gRPC responses. Pure. */
 final class BalanceMessages {
     private static final int MOVES_MAX = 1_000;
     private static final int EXAMPLES_MAX = 100;
 
     private BalanceMessages() {}
 
-    /** All about one topic, or for an empty name the first of each kind. */
+    /** Returns the full status of one topic. If the name is empty, covers all topics and truncates the lists. */
     static DescribeBalanceResponse status(BalanceStatus status, String topic) {
         Predicate<TopicPartition> isAsked =
                 partition -> topic.isEmpty() || partition.topic().equals(topic);
@@ -56,7 +56,7 @@ final class BalanceMessages {
         return response.build();
     }
 
-    /** A topic that was deleted since is left out. */
+    /** Converts a plan, omitting topics that have been deleted since it was made. */
     static RebalanceClusterResponse plan(List<PlannedMove> moves, ClusterImage image) {
         RebalanceClusterResponse.Builder response = RebalanceClusterResponse.newBuilder();
         moves.forEach(move -> image.topic(move.partition().topic())

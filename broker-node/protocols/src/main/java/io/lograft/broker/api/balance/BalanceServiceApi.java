@@ -31,12 +31,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Serves operators' orders and questions about healing and balancing. Safe for use by several threads. */
+/**
+ * Serves the gRPC {@code BalanceService}: the status of healing, cluster rebalancing, maintenance windows and broker
+ * retirement. Thread-safe.
+ */
 public final class BalanceServiceApi extends BalanceServiceGrpc.BalanceServiceImplBase {
     /** The controller may first ask all brokers, and then plan for many partitions. */
     private static final long FORWARD_MS_MAX = 25_000;
 
-    /** Longer than any planned work takes. A slip of the hand must not turn healing off for good. */
+    /**
+     * The longest maintenance window. It exceeds any planned work, but keeps a typo from disabling healing permanently.
+     */
     private static final Duration MAINTENANCE_MAX = Duration.ofDays(30);
 
     private final ClusterState state;
@@ -106,7 +111,10 @@ public final class BalanceServiceApi extends BalanceServiceGrpc.BalanceServiceIm
                         .thenApply(spread -> BalanceMessages.plan(moves, state.image())));
     }
 
-    /** The broker to pass a call on to. A call is passed on only once, so brokers that disagree do not send it round. */
+    /**
+     * Returns the controller to forward a call to. A call is forwarded only once, so it cannot loop between brokers
+     * that disagree.
+     */
     private Optional<BrokerId> otherController(boolean isForwarded) {
         return state.controller().filter(controller -> !isForwarded && !controller.equals(state.self()));
     }
@@ -174,7 +182,10 @@ public final class BalanceServiceApi extends BalanceServiceGrpc.BalanceServiceIm
                 .orElseThrow(() -> PeerCalls.unknown(id));
     }
 
-    /** A controller of an earlier build would not understand the request well enough to say this. */
+    /**
+     * Throws if the metadata version is too old. It is checked here, because an older controller could not give a
+     * useful error.
+     */
     private void checkVersion() {
         int version = state.image().metadataVersion();
         if (!Feature.HEALING.isSupportedAt(version)) {

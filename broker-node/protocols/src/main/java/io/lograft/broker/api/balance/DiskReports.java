@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Makes this broker's report for the controller, and reads those of others. Safe for use by several threads. */
+/**
+ * Builds this broker's report of disk usage and replica sizes for the balancer on the controller, and parses those of
+ * other brokers. Thread-safe.
+ */
 public record DiskReports(DirectoryOperations directories, LocalReplicas replicas) {
 
     CompletableFuture<ReportDisksResponse> own() {
@@ -40,7 +43,7 @@ public record DiskReports(DirectoryOperations directories, LocalReplicas replica
                 .sum();
         ReportDisksResponse.Disk.Builder disk = ReportDisksResponse.Disk.newBuilder()
                 .setDirectoryId(directory.id())
-                // So the controller finds a disk as full as df does.
+                // Excluding the reserved space makes the usage match that of df.
                 .setTotalBytes(directory.usableBytes() < 0 ? -1 : directory.totalBytes() - directory.reservedBytes())
                 .setUsableBytes(directory.usableBytes() - comingBytes);
         directory.replicaBytes().forEach((partition, bytes) -> {

@@ -31,14 +31,14 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Deletes the oldest records of partitions: of those that are led here, and by asking the other leaders, each of them
- * once. Safe for use by several threads.
+ * Handles the gRPC {@code DeleteRecords} call. Deletes the oldest records of the partitions that this broker leads, and
+ * forwards the rest in one request to each other leader. Thread-safe.
  */
 public final class RecordDeletions implements AdminServiceApi.Deletion {
     private static final int DELETIONS_MAX = 10_000;
     private static final long TIMEOUT_MS = 30_000;
     private static final long TIMEOUT_MS_MAX = 300_000;
-    /** Time for a leader's own answer to arrive before the asking broker gives up. */
+    /** Extra time for the leader's response to arrive before the forwarding broker times out. */
     private static final long ANSWER_MS = 2_000;
 
     private final ClusterState state;

@@ -1,5 +1,5 @@
 /**
- * Deletes records on behalf of administrators: {@link io.lograft.broker.api.deletion.RecordDeletions} is the entry. Any
- * broker takes a request, and asks the leaders. Safe for use by several threads.
+ * Serves the gRPC {@code DeleteRecords} call, with {@link io.lograft.broker.api.deletion.RecordDeletions} as the entry
+ * class. Any broker accepts a request, and forwards it to the leaders. Thread-safe.
  */
 package io.lograft.broker.api.deletion;

@@ -3,9 +3,9 @@ package io.lograft.broker.api.fetch;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Limits the records that fetch streams have pushed and their consumers have not taken yet. They lie outside the heap, for
- * as long as a consumer is frozen. A few streams may have megabytes, which is fastest; among many, each has little. Safe
- * for use by several threads.
+ * Limits the bytes that gRPC fetch streams buffer for consumers that have not read them yet. These buffers are
+ * off-heap, and stay for as long as a consumer is stuck. A few streams may buffer megabytes, which is fastest. If there
+ * are many, each gets little. Thread-safe.
  */
 public final class FetchBacklog {
     static final int UNSENT_BYTES = 1 << 20;
@@ -25,7 +25,7 @@ public final class FetchBacklog {
         return new Share(open.incrementAndGet() <= fewStreams ? UNSENT_BYTES : CROWDED_BYTES);
     }
 
-    /** Of one stream. Owned by: its loop. */
+    /** The limit of one stream. Owned by: the stream's loop. */
     final class Share {
         private final int unsentBytesMax;
         private boolean isBackedUp;
@@ -34,17 +34,17 @@ public final class FetchBacklog {
             this.unsentBytesMax = unsentBytesMax;
         }
 
-        /** Nothing more is pushed while so much is unsent. gRPC takes this once, when the stream begins. */
+        /** Returns the number of unsent bytes at which pushing stops. gRPC reads it once, when the stream begins. */
         int unsentBytesMax() {
             return unsentBytesMax;
         }
 
-        /** How large the next message may be, unless a single batch is larger. */
+        /** Returns the size limit of the next message. A single batch may exceed it. */
         int pieceBytesMax(int wanted) {
             return backedUp.get() < fewStreams ? wanted : Math.min(wanted, CROWDED_BYTES);
         }
 
-        /** Tells whether the stream has all that it may have unsent. */
+        /** Records whether the stream's send buffer is full. */
         void backedUp(boolean isNow) {
             if (isNow != isBackedUp) {
                 isBackedUp = isNow;
@@ -52,7 +52,7 @@ public final class FetchBacklog {
             }
         }
 
-        /** To be called once. */
+        /** Unregisters the stream. Must be called exactly once. */
         void close() {
             backedUp(false);
             open.decrementAndGet();

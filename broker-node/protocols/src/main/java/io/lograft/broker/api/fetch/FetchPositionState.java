@@ -4,5 +4,8 @@ import io.lograft.broker.service.read.ReadCursor;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.FetchPosition;
 
-/** A partition of a session: what the client asked for, and where it is now. Owned by: the session's loop. */
+/**
+ * One partition of a gRPC fetch session: the position that the client requested, and the current read cursor. Owned by:
+ * the session's loop.
+ */
 record FetchPositionState(PartitionId id, FetchPosition request, ReadCursor cursor) {}

@@ -9,8 +9,8 @@ import io.lograft.proto.v1.FetchServiceGrpc;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Pushes committed batches to readers. Sessions run on loops of their own, as reading old records may wait for the disk
- * and must not hold up the partitions' loops. Safe for use by several threads.
+ * Serves the gRPC {@code FetchService}, which pushes committed batches to consumers. Sessions run on separate loops,
+ * because reading old records may block on the disk and must not delay the partition loops. Thread-safe.
  */
 public final class FetchServiceApi extends FetchServiceGrpc.FetchServiceImplBase {
     private final FetchSession.Environment environment;
@@ -18,10 +18,10 @@ public final class FetchServiceApi extends FetchServiceGrpc.FetchServiceImplBase
     private final AtomicInteger sessions = new AtomicInteger();
 
     /**
-     * Serves from these replicas.
+     * Creates the service.
      *
-     * @param environment what all sessions share
-     * @param loops where sessions run, in turn
+     * @param environment the dependencies that all sessions share
+     * @param loops the loops to which sessions are assigned round-robin
      */
     public FetchServiceApi(FetchSession.Environment environment, EventLoopGroup loops) {
         this.environment = environment;

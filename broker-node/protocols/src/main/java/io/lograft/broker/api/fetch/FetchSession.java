@@ -39,8 +39,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * One fetch stream: as long as there is credit and the stream takes more, it pushes what is committed, partition after
- * partition in turn. Everything but the callbacks runs on the session's loop, which owns the state.
+ * Serves one gRPC fetch stream. Pushes committed batches, round-robin across partitions, while the client has credit
+ * and the stream is writable. Everything except the gRPC callbacks runs on the session's loop, which owns the state.
  */
 public final class FetchSession implements StreamObserver<FetchRequest> {
     private static final int PARTITION_BYTES_DEFAULT = 1 << 20;
@@ -49,7 +49,7 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
     private static final long JUDGE_AGAIN_MS = 20;
     /** Smaller pieces of several partitions share a response. A larger one has a response to itself. */
     private static final int SHARED_BYTES_MAX = 32 << 10;
-    /** The refusals that come with what this broker knows of the leader. */
+    /** The errors that are sent with a leader hint. */
     private static final Set<ErrorCode> HINTED = Set.of(
             ErrorCode.NOT_LEADER, ErrorCode.FENCED_LEADER_EPOCH, ErrorCode.UNKNOWN_TOPIC, ErrorCode.UNKNOWN_PARTITION);
 
@@ -62,14 +62,14 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
     private final ServerCallStreamObserver<FetchResponse> observer;
     private final Optional<Caller> caller = Callers.current();
     private final AtomicBoolean isPumpQueued = new AtomicBoolean();
-    /** The partitions whose cursors have news since the last look. */
+    /** The partitions whose cursors have signalled a change since the last pump. */
     private final Set<PartitionId> woken = ConcurrentHashMap.newKeySet();
 
     // Owned by the loop.
     private final FetchBacklog.Share share;
     private final Map<PartitionId, FetchPositionState> positions = new HashMap<>();
 
-    /** The positions that may have something to send. The others are not looked at until they are woken. */
+    /** The partitions that may have data, in round-robin order. The others are skipped until they are woken. */
     private final SequencedSet<PartitionId> turns = new LinkedHashSet<>();
 
     private final List<FetchedPartition> unsent = new ArrayList<>();
@@ -117,7 +117,7 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
         });
     }
 
-    /** Something may be ready to be pushed. Any thread; many calls make one look. */
+    /** Schedules a pump. May be called from any thread, and repeated calls are coalesced. */
     private void wake() {
         if (isPumpQueued.compareAndSet(false, true)) {
             loop.execute(this::pump);
@@ -201,7 +201,10 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
         }
     }
 
-    /** Takes a refused position out of the turns. False if it is not refused. */
+    /**
+     * If the position has an error, stops serving it and returns true. The error is sent, or the position is retried
+     * later.
+     */
     private boolean endIfRefused(FetchPositionState state) {
         if (state.cursor().refusal().isEmpty()) {
             return false;
@@ -218,7 +221,10 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
         return true;
     }
 
-    /** A follower admits a position at once, and then no cursor asks for the first look. */
+    /**
+     * Assigns the position again and schedules a pump, because a follower accepts a position at once without waking the
+     * session.
+     */
     private void judgeAgain(FetchPositionState state) {
         if (state.equals(positions.get(state.id()))) {
             assign(state.request());
@@ -295,7 +301,7 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
         if (isClosed || creditBytes > 0) {
             return;
         }
-        // Without credit nothing is read, but a refusal or a lost leadership is still to be told.
+        // Nothing is read without credit, but errors and lost leaderships must still be reported.
         for (FetchPositionState state : turns.stream().map(positions::get).toList()) {
             state.cursor().look();
             endIfRefused(state);
@@ -312,7 +318,7 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
         }
     }
 
-    /** Pushes one piece of a partition whose last look has shown records. False if none can be read now. */
+    /** Pushes one chunk of a partition whose cursor has records. Returns false if none can be read now. */
     private boolean push(FetchPositionState state) {
         ReadCursor cursor = state.cursor();
         int bytesMax = (int) Math.min(share.pieceBytesMax(partitionBytesMax), creditBytes);
@@ -336,7 +342,10 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
         return true;
     }
 
-    /** A large piece is sent before this thread reads the next one, and gRPC has copied it by then. */
+    /**
+     * Reads one chunk. A large chunk may use a reused buffer, because gRPC copies it before this thread reads the next
+     * one.
+     */
     private ByteString read(ReadCursor cursor, int bytesMax) {
         try (ReadBuffers.Loan loan = environment.reader().buffers().loan()) {
             ReadCursor.Batches batches = cursor.read(bytesMax, Integer.MAX_VALUE, loan);

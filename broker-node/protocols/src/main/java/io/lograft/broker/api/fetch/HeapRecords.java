@@ -7,20 +7,20 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Brings batches from the read cache onto the heap, because protobuf and gRPC take only arrays. Batches that are on
- * the heap already, such as those of a log's tail, are not copied.
+ * Copies fetched batches from the off-heap read cache to the heap, because protobuf and gRPC accept only arrays.
+ * Batches that are already on the heap, such as those of a log's tail, are not copied.
  */
 final class HeapRecords {
     private static final int REUSED_BYTES_MAX = 1 << 20;
 
-    /** A new array would have to be cleared and collected, and would be in no cache of the processor. */
+    /** Reused because a new array would have to be zeroed and garbage-collected, and would miss the CPU caches. */
     private static final ThreadLocal<ByteBuffer> REUSED =
             ThreadLocal.withInitial(() -> ByteBuffer.allocate(REUSED_BYTES_MAX));
 
     private HeapRecords() {}
 
     /**
-     * The slices one after the other, independent of the loan that they were read with.
+     * Concatenates the slices. The result stays valid after their buffer loan has ended.
      *
      * @param reusedBytesMin a result of this size or more is valid only until the thread's next call
      */

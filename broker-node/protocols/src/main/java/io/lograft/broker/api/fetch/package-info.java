@@ -1,2 +1,2 @@
-/** Records on their way to clients of the gRPC API. */
+/** The gRPC fetch service, which streams record batches to consumers. */
 package io.lograft.broker.api.fetch;

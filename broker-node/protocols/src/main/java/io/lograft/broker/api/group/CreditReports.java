@@ -6,13 +6,14 @@ import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 
 /**
- * The members whose last heartbeat said that they are out of credit.
+ * Tracks the consumer group members whose last heartbeat reported that they are out of flow-control credit, for group
+ * descriptions.
  *
- * <p>This decides nothing and each heartbeat repeats it, so it stays out of the coordinator's state. Safe for use by
- * several threads.
+ * <p>The flag affects no decision and every heartbeat repeats it, so it is not part of the coordinator's state.
+ * Thread-safe.
  */
 final class CreditReports {
-    /** A member that dies sends no last heartbeat, so the oldest reports make room. */
+    /** The oldest entries are evicted beyond this count, because a member that dies sends no final heartbeat. */
     private static final int MEMBERS_MAX = 10_000;
 
     /** Member ids are random, so they need no group beside them. */

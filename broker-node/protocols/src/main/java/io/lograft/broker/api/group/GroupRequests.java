@@ -19,10 +19,13 @@ import io.lograft.wire.WirePartitions;
 import java.util.List;
 import java.util.Set;
 
-/** Messages as requests. All throw IllegalArgumentException with the reason where a message is malformed. */
+/**
+ * Converts gRPC messages to requests for the group coordinator. All methods throw IllegalArgumentException with the
+ * reason if a message is malformed.
+ */
 public final class GroupRequests {
     private static final int MEMBER_TEXT_MAX = 255;
-    /** The coordinator itself makes ids of the client's name and 37 characters. */
+    /** The coordinator generates member ids from the client id plus 37 characters. */
     private static final int MEMBER_ID_MAX = MEMBER_TEXT_MAX + 37;
 
     private static final int PARTITIONS_MAX = 100_000;
@@ -65,7 +68,7 @@ public final class GroupRequests {
         }
     }
 
-    /** The partitions of a request, within the limit. */
+    /** Returns the partitions of a request, and throws if there are too many. */
     public static Set<PartitionId> partitions(List<TopicPartitions> topics) {
         Set<PartitionId> partitions = WirePartitions.of(topics);
         checkCount(partitions.size());

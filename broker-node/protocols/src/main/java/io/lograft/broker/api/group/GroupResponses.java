@@ -23,7 +23,7 @@ import io.lograft.proto.v1.SyncGroupResponse;
 import io.lograft.wire.WireBytes;
 import io.lograft.wire.WirePartitions;
 
-/** Replies as messages. */
+/** Converts the group coordinator's replies to gRPC messages. */
 public final class GroupResponses {
     private GroupResponses() {}
 

@@ -48,7 +48,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Serves consumer groups. Safe for use by several threads. */
+/** Serves the gRPC {@code GroupService}: consumer group membership, offsets and administration. Thread-safe. */
 public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase {
     private static final int GROUPS_MAX = 1_000;
 
@@ -58,7 +58,9 @@ public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase
     private final ClusterFacts facts;
     private final CreditReports credit = new CreditReports();
 
-    /** Serves the groups that are coordinated here, and tells where others are. */
+    /**
+     * Creates a service that serves the groups coordinated by this broker, and finds the coordinators of the others.
+     */
     public GroupServiceApi(
             GroupCoordinators coordinators, GroupCoordination coordination, ClusterState state, ClusterFacts facts) {
         this.coordinators = coordinators;
@@ -154,7 +156,10 @@ public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase
         serve(client, request, coordinators::handle, response);
     }
 
-    /** Hands the request over, and sends the answer when it comes; by then the client may be gone. */
+    /**
+     * Passes the request to the handler, and sends the response when it is ready. The client may have cancelled by
+     * then.
+     */
     private <R extends GroupRequest, A> void serve(
             StreamObserver<A> client,
             Supplier<R> request,

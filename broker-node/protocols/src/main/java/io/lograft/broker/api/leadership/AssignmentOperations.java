@@ -10,7 +10,7 @@ import io.lograft.proto.v1.ReassignPartitionsResponse;
 import io.lograft.proto.v1.ReassignmentResult;
 import java.util.concurrent.CompletableFuture;
 
-/** Other replicas for partitions, on behalf of administrators. Safe for use by several threads. */
+/** Serves the gRPC admin call that reassigns partitions to other replicas. Thread-safe. */
 public final class AssignmentOperations implements AdminServiceApi.Assignment {
     private final PartitionChanges changes;
 

@@ -8,16 +8,16 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * When the brokers got into the state that they are in, as far as it happened while this broker watched. As many
- * entries as there are brokers. Fed by one thread, read by any.
+ * Records when each broker's epoch, fencing or draining state last changed, if this broker saw the change. Holds one
+ * entry per broker. Written by one thread, and read by any.
  */
 public final class FencingHistory {
     private final Map<BrokerId, Long> sinceMs = new ConcurrentHashMap<>();
 
-    /** The metadata changed. */
+    /** Records the time for each broker whose state differs between the two images. */
     public void changed(ClusterImage before, ClusterImage now, long wallMs) {
         if (before.index() == 0 || before.brokers().equals(now.brokers())) {
-            // The first image tells a state, but not since when.
+            // The first image shows the states, but not when they began.
             return;
         }
         for (BrokerImage broker : now.brokers().values()) {
@@ -32,7 +32,7 @@ public final class FencingHistory {
         }
     }
 
-    /** Empty where the state began before this broker watched. */
+    /** Returns when the broker's current state began, or empty if this broker did not see that. */
     OptionalLong sinceMs(BrokerId broker) {
         Long since = sinceMs.get(broker);
         return since == null ? OptionalLong.empty() : OptionalLong.of(since);

@@ -37,7 +37,7 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Elections, draining and fencing, on behalf of administrators. Safe for use by several threads. */
+/** Serves the gRPC admin calls that elect leaders, drain or forget brokers, and describe fencing. Thread-safe. */
 public final class LeadershipOperations implements AdminServiceApi.Leadership {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipOperations.class);
 
@@ -46,7 +46,7 @@ public final class LeadershipOperations implements AdminServiceApi.Leadership {
     private final PartitionChanges changes;
     private final FencingHistory history;
 
-    /** Hands changes to the controller, and answers questions out of this broker's own image. */
+    /** Creates a handler that submits changes to the controller, and serves queries from the local metadata image. */
     public LeadershipOperations(
             ClusterState state, CommandSubmitter controller, PartitionChanges changes, FencingHistory history) {
         this.state = state;
@@ -184,7 +184,7 @@ public final class LeadershipOperations implements AdminServiceApi.Leadership {
         Responder.answer(client, response.build());
     }
 
-    /** Why the broker is in its state, as far as the metadata tell. */
+    /** Explains why the broker is fenced or draining, as far as the metadata shows. */
     private static String reason(BrokerImage broker) {
         if (broker.fenced()) {
             if (broker.lastUnfencedEpoch() < broker.epoch()) {

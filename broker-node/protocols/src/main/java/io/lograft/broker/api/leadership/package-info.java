@@ -1,9 +1,9 @@
 /**
- * Administrators' requests about leadership: elections, draining, and which brokers take part.
+ * The gRPC admin calls for leader elections, reassignments, draining and fencing.
  *
- * <p>{@link io.lograft.broker.api.leadership.LeadershipOperations} answers; {@link
- * io.lograft.broker.api.leadership.FencingHistory} remembers when brokers came and went. Decode, validate, hand over to
- * the controller: {@code metadata.control} decides. Uses {@code api} and the metadata's images and commands. Safe for
- * use by several threads.
+ * <p>{@link io.lograft.broker.api.leadership.LeadershipOperations} is the entry class.
+ * {@link io.lograft.broker.api.leadership.FencingHistory} records when each broker's state changed. This package
+ * decodes and validates requests and submits them to the controller, where {@code metadata.control} decides. Uses
+ * {@code api} and the metadata's images and commands. Thread-safe.
  */
 package io.lograft.broker.api.leadership;

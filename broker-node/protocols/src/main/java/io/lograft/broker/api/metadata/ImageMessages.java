@@ -20,11 +20,11 @@ import io.lograft.wire.WireBytes;
 import java.util.List;
 import java.util.Locale;
 
-/** The parts of an image as clients see them. */
+/** Converts the brokers, topics and partitions of the metadata image to gRPC messages for clients. */
 public final class ImageMessages {
     private ImageMessages() {}
 
-    /** The description without its counts. */
+    /** Returns a broker's description, without its replica and leader counts. */
     static BrokerDescription.Builder broker(BrokerImage broker, ClusterState state) {
         BrokerDescription.Builder description = BrokerDescription.newBuilder();
         state.externalAddress(broker.id())

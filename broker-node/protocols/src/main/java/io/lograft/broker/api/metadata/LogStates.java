@@ -25,9 +25,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 
 /**
- * Adds the state of the logs to descriptions of topics: high watermarks from the leaders, and each replica's progress
- * from its broker. Its own from memory, that of others by asking each of them once. A broker that does not answer in
- * time leaves that out. Any thread.
+ * Adds log offsets to topic descriptions: the high watermarks from the leaders, and each replica's progress from its
+ * broker. Reads local state from memory, and sends one request to each other broker. Omits the state of a broker that
+ * does not respond in time. Thread-safe.
  */
 public final class LogStates {
 
@@ -41,7 +41,7 @@ public final class LogStates {
         this.peers = peers;
     }
 
-    /** The answers of other brokers, by partition; they may arrive concurrently. */
+    /** The states reported by other brokers, by partition. They may arrive concurrently. */
     private record Answers(
             Map<PartitionId, LogState> logs, Map<PartitionId, SortedMap<Integer, ReplicaState>> replicas) {
         Answers() {
@@ -68,18 +68,18 @@ public final class LogStates {
     }
 
     /**
-     * The same descriptions with the states of the logs led here.
+     * Returns the descriptions with the log states of the partitions that this broker leads.
      *
-     * @param needsReplicas with those of the replicas here, too
+     * @param needsReplicas whether to add the states of local replicas too
      */
     List<TopicDescription> withOwn(List<TopicDescription> topics, boolean needsReplicas) {
         return filled(topics, needsReplicas, new Answers());
     }
 
     /**
-     * The same descriptions with the states of all logs whose leaders answer.
+     * Returns the descriptions with the log states from all leaders that respond.
      *
-     * @param needsReplicas with those of all replicas whose brokers answer, too
+     * @param needsReplicas whether to add the replica states from all brokers that respond too
      */
     CompletableFuture<List<TopicDescription>> withAll(List<TopicDescription> topics, boolean needsReplicas) {
         Answers answers = new Answers();

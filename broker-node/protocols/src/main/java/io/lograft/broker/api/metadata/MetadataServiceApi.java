@@ -34,7 +34,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Answers clients' questions about the cluster from this broker's image. Safe for use by several threads. */
+/**
+ * Serves the gRPC {@code MetadataService}, which describes the cluster, topics and offsets, from this broker's metadata
+ * image. Thread-safe.
+ */
 public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServiceImplBase {
     private static final int QUERIES_MAX = 10_000;
     /** The most partitions that are named for one problem; the counts cover all of them. */
@@ -45,7 +48,6 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
     private final PartitionOffsets offsets;
     private final LogStates logStates;
 
-    /** Answers from this state. */
     public MetadataServiceApi(
             ClusterState state, MetadataWatches watches, PartitionOffsets offsets, LogStates logStates) {
         this.state = state;
@@ -182,7 +184,10 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
         watches.add(request, (ServerCallStreamObserver<WatchMetadataResponse>) client);
     }
 
-    /** Ends the call at a starting broker, which would say that no topic exists. */
+    /**
+     * Rejects the call and returns true if this broker has no metadata yet. It would otherwise report that no topic
+     * exists.
+     */
     private boolean isRefusedWithout(ClusterImage image, StreamObserver<?> client) {
         if (image.index() == 0) {
             Responder.refuse(

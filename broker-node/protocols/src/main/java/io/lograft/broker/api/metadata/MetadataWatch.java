@@ -12,8 +12,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * One client that is told of changes. Sends the difference between the image sent last and the current one, so a slow
- * client skips images and nothing queues up for it.
+ * Streams metadata changes to one gRPC client. Sends the difference between the last image sent and the current one, so
+ * a slow client skips images and nothing queues up.
  *
  * <p>Owned by: metadata loop.
  */
@@ -21,7 +21,7 @@ final class MetadataWatch {
     private final ClusterState state;
     private final ServerCallStreamObserver<WatchMetadataResponse> client;
     private final long knownIndex;
-    /** Empty for all. */
+    /** The watched topics. Empty means all. */
     private final Set<String> topics;
 
     private ClusterImage sent;
@@ -54,7 +54,7 @@ final class MetadataWatch {
         sentController = controller;
     }
 
-    /** The next update has everything. */
+    /** Makes the next update contain the full metadata. */
     void startOver() {
         sent = null;
     }

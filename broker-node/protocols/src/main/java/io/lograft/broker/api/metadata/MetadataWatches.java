@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** All clients that are told of changes. {@link #changed} is called on the metadata loop, the rest by any thread. */
+/**
+ * Holds all clients' metadata subscriptions, and pushes changes to them. {@link #changed} is called on the metadata
+ * loop. Subscriptions may be added from any thread.
+ */
 public final class MetadataWatches {
     private static final long WATCHES_MAX =
             Budgets.watchesOfHeap(Runtime.getRuntime().maxMemory());
@@ -28,13 +31,13 @@ public final class MetadataWatches {
     // Owned by the loop.
     private final Set<MetadataWatch> watches = new LinkedHashSet<>();
 
-    /** Serves from this state; the loop is the one on which the image changes. */
+    /** Creates an empty set of subscriptions. The loop must be the one on which the image changes. */
     public MetadataWatches(ClusterState state, EventLoop loop) {
         this.state = state;
         this.loop = loop;
     }
 
-    /** The image or the controller is another. Metadata loop. */
+    /** Updates all clients after a change of the image or the controller. Call on the metadata loop. */
     public void changed() {
         watches.forEach(MetadataWatch::update);
     }
@@ -58,7 +61,10 @@ public final class MetadataWatches {
         }
     }
 
-    /** A rule or a role may show or hide any topic. On the loop, before {@link #changed}. */
+    /**
+     * Forces full updates if an ACL or role has changed, as that may show or hide any topic. Call on the loop, before
+     * {@link #changed}.
+     */
     public void followRights(ClusterImage before, ClusterImage now, Optional<List<MetadataRecord>> records) {
         if (!before.sharesAccessWith(now)
                 && records.map(all -> all.stream().anyMatch(MetadataWatches::isRight))

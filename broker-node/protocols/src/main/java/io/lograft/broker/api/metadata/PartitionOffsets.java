@@ -8,17 +8,18 @@ import io.lograft.proto.v1.ReplicaState;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Answers questions about the logs on this broker. Safe for use by several threads. */
+/** Looks up the offsets and sizes of the partition logs on this broker, for the gRPC services. Thread-safe. */
 public interface PartitionOffsets {
 
-    /** Answers one query; a failure comes in the answer, never an exception. */
+    /** Runs one offset query. A failure is returned in the result, never thrown. */
     CompletableFuture<OffsetAnswer> find(OffsetQuery query);
 
-    /** Offsets and size of a partition that this broker leads; empty for any other. */
+    /** Returns the offsets and size of a partition, or empty unless this broker leads it. */
     Optional<LogState> logState(PartitionId partition);
 
     /**
-     * How far the log of a replica here is, leader or not, without the broker's id; empty where there is no replica.
+     * Returns the offsets and size of a local leader or follower replica, without the broker id. Empty if there is no
+     * such replica.
      */
     Optional<ReplicaState> replicaState(PartitionId partition);
 }

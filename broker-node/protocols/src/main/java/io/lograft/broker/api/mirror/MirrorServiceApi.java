@@ -27,7 +27,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
-/** Serves the calls about mirrors. Safe for use by several threads. */
+/** Serves the gRPC {@code MirrorService}, which manages the mirroring of other clusters. Thread-safe. */
 public final class MirrorServiceApi extends MirrorServiceGrpc.MirrorServiceImplBase {
 
     /** A call blocks its thread, and may hold connections to a source. */
@@ -56,7 +56,7 @@ public final class MirrorServiceApi extends MirrorServiceGrpc.MirrorServiceImplB
         });
     }
 
-    /** The brokers later change ACLs and users on this caller's word. */
+    /** Throws unless the caller may change ACLs and users, because the mirror will do so later on its authority. */
     private static void checkMayChangeAccess(Caller caller) {
         AccessChanges.refusalOf(caller).ifPresent(refusal -> {
             throw new RefusedException(refusal);
@@ -99,7 +99,10 @@ public final class MirrorServiceApi extends MirrorServiceGrpc.MirrorServiceImplB
         Responder.answer(client, mirrors.report(request.getName()));
     }
 
-    /** The thread has no caller in its context, so its calls to other brokers are made as this broker. */
+    /**
+     * Runs the work on a new thread. That thread has no caller in its context, so it calls other brokers with this
+     * broker's identity.
+     */
     <R> void serve(StreamObserver<R> client, Supplier<R> work) {
         if (!places.tryAcquire()) {
             Responder.refuse(client, ErrorCode.BUSY, CALLS_MAX + " calls about mirrors are in progress at this broker");
@@ -107,7 +110,7 @@ public final class MirrorServiceApi extends MirrorServiceGrpc.MirrorServiceImplB
         }
         Executor thread =
                 task -> Thread.ofPlatform().name("mirror-call").daemon().start(task);
-        // The future catches an Error too, such as that of a class which the source's way to sign in needs.
+        // The future also catches an Error, such as a missing class that the source's authentication needs.
         Responder.answerLater(
                 client,
                 CompletableFuture.supplyAsync(work, thread).whenComplete((response, failure) -> places.release()));

@@ -22,7 +22,10 @@ import io.lograft.wire.WireIsolation;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Turns messages about offsets into questions to the leaders here, and back. Safe for use by several threads. */
+/**
+ * Serves the queries of the gRPC {@code ListOffsets} call from this broker's leaders, and reports the state of local
+ * logs. Thread-safe.
+ */
 public final class OffsetQueries implements PartitionOffsets {
     private final LocalReplicas replicas;
     private final ClusterFacts facts;

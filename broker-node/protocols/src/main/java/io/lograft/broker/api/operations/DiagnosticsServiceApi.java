@@ -23,7 +23,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Lists the clients of all brokers, and hands out the brokers' parts of a debug bundle. Safe for use by several threads. */
+/**
+ * Serves the gRPC {@code DiagnosticsService}, which lists the clients of all brokers and collects each broker's part of
+ * a debug bundle. Thread-safe.
+ */
 public final class DiagnosticsServiceApi extends DiagnosticsServiceGrpc.DiagnosticsServiceImplBase {
     private static final int CONNECTIONS_MAX = 2_000;
 
@@ -104,7 +107,10 @@ public final class DiagnosticsServiceApi extends DiagnosticsServiceGrpc.Diagnost
                 .setThrottledMsRate(rates.throttledMs());
     }
 
-    /** A fenced broker is asked too: it may still run, and its log then says why it is fenced. */
+    /**
+     * Collects one broker's report. A fenced broker is queried too: it may still be running, and its log then shows why
+     * it is fenced.
+     */
     @Override
     public void diagnoseBroker(DiagnoseBrokerRequest request, StreamObserver<DiagnoseBrokerResponse> client) {
         int brokerId =

@@ -31,11 +31,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.IntFunction;
 
-/** Serves the history of the whole cluster, from the parts that the brokers keep. Safe for use by several threads. */
+/**
+ * Serves the gRPC {@code HistoryService}: recent metric time series and consumer lag for the whole cluster, merged from
+ * all brokers. Thread-safe.
+ */
 public final class HistoryServiceApi extends HistoryServiceGrpc.HistoryServiceImplBase {
-    /** The brokers take a step's sample in its first seconds. A sum that lacked some of them would show a dip. */
+    /**
+     * The time that brokers need to take an interval's sample. Newer samples are omitted, because an incomplete sum
+     * would show a dip.
+     */
     private static final long SAMPLING_MS = 3_000;
-    /** Of each broker, for each measure. */
+    /** The most series that each broker returns for each measure. */
     private static final int LAG_SERIES_MAX = 20;
 
     private final ClusterState state;
@@ -178,7 +184,10 @@ public final class HistoryServiceApi extends HistoryServiceGrpc.HistoryServiceIm
         return answers;
     }
 
-    /** A broker's totals include topics that the caller may not see. */
+    /**
+     * Returns whether the caller may see a series. A broker's totals need DESCRIBE on the cluster, because they may
+     * include hidden topics.
+     */
     private static boolean maySee(Optional<Caller> caller, String topic, String group) {
         return caller.stream()
                 .allMatch(who -> topic.isEmpty()

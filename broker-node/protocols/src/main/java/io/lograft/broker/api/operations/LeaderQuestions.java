@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks leaders for the offsets and times that lag is computed from, all at once and each in portions. Blocks; safe for
- * use by several threads.
+ * Fetches from partition leaders the offsets and record ages from which consumer lag is computed. Queries all leaders
+ * in parallel, each in chunks. Blocking and thread-safe.
  */
 public record LeaderQuestions(ClusterState state, PartitionOffsets own, PeerCalls peers) implements GroupLags.Leaders {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderQuestions.class);
@@ -46,8 +46,8 @@ public record LeaderQuestions(ClusterState state, PartitionOffsets own, PeerCall
     }
 
     /**
-     * The ends with the records of open transactions. They are asked in the leader epochs that this broker knows, so none
-     * is that of a partition whose restore it has missed.
+     * Returns the high watermarks, which include open transactions. The queries carry the leader epochs that this
+     * broker knows, so no result comes from a partition whose restore it has missed.
      */
     public Map<PartitionId, Long> highWatermarks(Set<PartitionId> partitions) {
         ClusterImage image = state.image();

@@ -57,9 +57,12 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Serves operators' requests to a running cluster. Safe for use by several threads. */
+/**
+ * Serves the gRPC {@code OperationsService}: cluster events, load, broker settings, policy violations, and metadata
+ * upgrades and backups. Thread-safe.
+ */
 public final class OperationsServiceApi extends OperationsServiceGrpc.OperationsServiceImplBase {
-    /** The sources that this broker answers from without asking others. */
+    /** The local state from which this broker responds without querying others. */
     public record Knowledge(
             ClusterState state,
             Journal journal,

@@ -5,24 +5,32 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.FifoByteBudget;
 
 /**
- * Meets overload: bounds the unanswered batches of all gRPC produce streams of a broker, as {@code FrameMemory} does for
- * Kafka's protocol. Followers have to fetch within their lag time what a leader has appended; so beyond a short backlog
- * requests wait for their turn before they are appended, and beyond a long queue they are refused. Batches of {@link
- * StalledPartitions} leave the backlog early. Safe for use by several threads.
+ * Protects a broker from overload by limiting the in-flight bytes of all gRPC produce streams, as {@code FrameMemory}
+ * does for the Kafka protocol.
+ *
+ * <p>Followers must replicate what a leader appends within their lag time. So beyond a short backlog, requests queue
+ * before they are appended. When that longer queue is full too, they are rejected. {@link StalledPartitions} takes the
+ * batches of stalled partitions out of the backlog early. Thread-safe.
  */
 public final class ProduceBacklog {
-    /** A stream with no more than this unanswered has room of its own, and does not queue behind others' full buffers. */
+    /**
+     * A stream with at most this many bytes in flight uses a separate budget, and does not queue behind heavy
+     * producers.
+     */
     static final int MODEST_BYTES_MAX = 64 << 10;
 
     private static final long LOOK_MS = 250;
     private static final int ORDINARY_PER_MODEST = 4;
 
-    /** What becomes of a request. Exactly one method is called. */
+    /** Receives the admission decision for a request. Exactly one method is called. */
     interface Request {
-        /** Each batch is to be released from the room once it is answered. */
+        /** Admits the request at once. Each batch must be released from the budget when it completes. */
         void admitted(FifoByteBudget budget);
 
-        /** The same after a wait, on any thread, which may hold locks. */
+        /**
+         * Admits the request after a wait, with the duties of {@link #admitted}. Runs on any thread, which may hold
+         * locks.
+         */
         void admittedLater(FifoByteBudget budget);
 
         void refused();
@@ -35,7 +43,7 @@ public final class ProduceBacklog {
     private final StalledPartitions stalled;
 
     public ProduceBacklog(long streamBytesMax, long heapBytesMax) {
-        // One stream alone is to fill only half of the room.
+        // A single stream may fill only half of the budget.
         long ordinaryBytesMax =
                 MemoryUse.PRODUCE_APPENDED.bytesOf(heapBytesMax) * ORDINARY_PER_MODEST / (ORDINARY_PER_MODEST + 1);
         this.streamBytesMax = Math.min(streamBytesMax, ordinaryBytesMax / 2);
@@ -46,7 +54,7 @@ public final class ProduceBacklog {
         this.stalled = new StalledPartitions(queue, Math.min(2 * this.streamBytesMax, queueBytesMax / 2));
     }
 
-    /** Looks for stalled partitions from now on. No disk may hold up this loop. */
+    /** Starts checking for stalled partitions periodically. The loop must never block on a disk. */
     public void watchStallsOn(EventLoop loop) {
         loop.scheduleEvery(LOOK_MS, stalled::look);
     }
@@ -55,12 +63,14 @@ public final class ProduceBacklog {
         return stalled;
     }
 
-    /** No more is to be read from a stream with so many unanswered bytes. */
+    /** Returns the number of in-flight bytes at which a stream is no longer read. */
     long streamBytesMax() {
         return streamBytesMax;
     }
 
-    /** A stream has read a request; {@code streamBytes} are its unanswered ones with these. */
+    /**
+     * Admits, queues or rejects a request. {@code streamBytes} is its stream's in-flight size, including this request.
+     */
     void enter(long bytes, long streamBytes, Request request) {
         if (streamBytes <= MODEST_BYTES_MAX && modest.tryTake(bytes)) {
             request.admitted(modest);

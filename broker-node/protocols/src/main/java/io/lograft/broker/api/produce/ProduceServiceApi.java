@@ -22,7 +22,10 @@ import io.lograft.wire.WireBytes;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Takes record batches for the partitions that this broker leads. Safe for use by several threads. */
+/**
+ * Serves the gRPC {@code ProduceService}, which accepts record batches for the partitions that this broker leads.
+ * Thread-safe.
+ */
 public final class ProduceServiceApi extends ProduceServiceGrpc.ProduceServiceImplBase {
     private final Environment environment;
     private final ProducerIds producerIds;
@@ -33,7 +36,6 @@ public final class ProduceServiceApi extends ProduceServiceGrpc.ProduceServiceIm
     public record Environment(
             ProduceIntake.Environment intake, ClusterFacts facts, ProduceLimits limits, ProduceBacklog backlog) {}
 
-    /** Serves from these replicas. */
     public ProduceServiceApi(Environment environment, ProducerIds producerIds) {
         this.environment = environment;
         this.producerIds = producerIds;

@@ -31,9 +31,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One produce stream. Requests come on a network thread; results come from other threads, are collected under a lock
- * and sent once per loop batch. No more is read from the stream while a request waits for its turn in the {@link
- * ProduceBacklog}, while too many bytes wait for their answer, or while the client does not read the answers.
+ * Serves one gRPC produce stream. Requests arrive on a network thread. Results arrive from other threads, are collected
+ * under a lock, and are sent once per batch of loop tasks.
+ *
+ * <p>Reading pauses while a request is queued in the {@link ProduceBacklog}, while too many bytes are in flight, or
+ * while the client does not read its responses.
  */
 final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable {
     private static final Logger LOG = LoggerFactory.getLogger(ProduceSession.class);
@@ -114,7 +116,10 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
         resumeOrPause();
     }
 
-    /** The client of a broken stream sends its batches again, and these copies would land behind its newer ones. */
+    /**
+     * Accepts a batch that had to wait, unless its stream has broken. The client resends such batches, and these copies
+     * would land behind its newer ones.
+     */
     private void acceptUnlessGivenUp(ProduceBatch request, FifoByteBudget budget) {
         if (isClosed() && acks(request) != RequiredAcks.NONE) {
             budget.release(request.getRecords().size());
@@ -163,7 +168,7 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
         try {
             intake.accept(batchOf(request, partition), caller, reply);
         } catch (RuntimeException failed) {
-            // Nothing that a client sends may keep the room, or end a loop that others share.
+            // Bad input from a client must not leak the budget or stop a shared loop.
             LOG.error("a produced batch could not be checked", failed);
             reply.complete(new ProduceOutcome.Refused(ErrorCode.INTERNAL, failed.toString()), -1);
         }
@@ -191,7 +196,10 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
                         intake.refuseAsBusy(partition, "too many producers are waiting on this broker", reply));
     }
 
-    /** Does not keep the request, whose records the partition lets go once they are written. */
+    /**
+     * Returns a batch's completion callback. It does not retain the request, so the records can be freed once they are
+     * written.
+     */
     private ProduceIntake.Reply answerTo(ProduceBatch request, Consumer<ProduceOutcome> first) {
         long correlationId = request.getCorrelationId();
         RequiredAcks acks = acks(request);
@@ -201,7 +209,7 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
         };
     }
 
-    /** Empty, and the batch is refused, where it names none. */
+    /** Returns the batch's partition. If the id is malformed, rejects the batch and returns empty. */
     private static Optional<PartitionId> partitionOf(ProduceBatch request, ProduceIntake.Reply reply) {
         try {
             return Optional.of(new PartitionId(WireBytes.topicId(request.getTopicId()), request.getPartition()));
@@ -253,14 +261,17 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
         finish(result);
     }
 
-    /** With an unknown outcome the client sends again; a deposed leader knows where to. */
+    /**
+     * Returns whether the error carries a leader hint. An unknown outcome does, because the client retries and a
+     * deposed leader knows its successor.
+     */
     private static boolean isAboutLeadership(ErrorCode code) {
         return code == ErrorCode.NOT_LEADER
                 || code == ErrorCode.FENCED_LEADER_EPOCH
                 || code == ErrorCode.OUTCOME_UNKNOWN;
     }
 
-    /** Returns the stream's unanswered bytes. */
+    /** Counts new batches as in flight, and returns the stream's in-flight bytes. */
     private synchronized long started(int batches, long bytes) {
         inFlightBatches += batches;
         inFlightBytes += bytes;

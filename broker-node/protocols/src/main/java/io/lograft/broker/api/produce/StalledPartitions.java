@@ -11,12 +11,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Keeps a partition that commits nothing from filling the {@link ProduceBacklog}, and its producers' streams. Its batches
- * count as waiting requests instead. A partition that is only slow keeps its batches in the backlog, which slows its
- * producers down. Safe for use by several threads.
+ * Detects partitions that have stopped committing, and keeps their batches from filling the {@link ProduceBacklog} and
+ * their producers' streams. Those batches are charged to the wait queue instead. A partition that is only slow keeps
+ * its batches in the backlog, which slows its producers down. Thread-safe.
  */
 final class StalledPartitions {
-    /** A partition has stalled when so many looks in a row find batches of it, and no new commit. */
+    /** A partition is stalled after this many consecutive ticks with pending batches and no commit. */
     static final int LOOKS_MAX = 4;
 
     /** One batch that waits for its commit. */
@@ -52,7 +52,10 @@ final class StalledPartitions {
         this.bytesMax = bytesMax;
     }
 
-    /** False if the batch is to be refused, because its partition has stalled and would take the budget from others. */
+    /**
+     * Tracks a batch. Returns false if it must be rejected, because its partition is stalled and would use up the
+     * budget of others.
+     */
     synchronized boolean tryAdd(PendingBatch batch) {
         Progress progress = partitions.computeIfAbsent(batch.partition, first -> new Progress());
         if (progress.looks >= LOOKS_MAX && movedBytes + progress.sizeBytes + batch.sizeBytes > bytesMax / 2) {

@@ -1,2 +1,2 @@
-/** Batches of clients of the gRPC API, on their way into the logs. */
+/** The gRPC produce service, which passes clients' record batches to the partition leaders. */
 package io.lograft.broker.api.produce;

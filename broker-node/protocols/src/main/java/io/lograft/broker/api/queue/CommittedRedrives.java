@@ -23,7 +23,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads and commits the offsets of the group {@code QUEUE.redrive}, at its coordinator. Safe for use by several threads. */
+/**
+ * Fetches and commits a queue's redrive position in its dead-letter topic, as the offsets of the group
+ * {@code QUEUE.redrive}. Thread-safe.
+ */
 public record CommittedRedrives(GroupCoordination groups, PeerCalls peers) implements RedriveGroup {
     private static final Logger LOG = LoggerFactory.getLogger(CommittedRedrives.class);
     private static final long CALL_MS = 8_000;
@@ -76,7 +79,10 @@ public record CommittedRedrives(GroupCoordination groups, PeerCalls peers) imple
         return queue + ".redrive";
     }
 
-    /** The name may be too long, or belong to another queue. No client can keep a position in such a group either. */
+    /**
+     * Replaces a permanent failure with the fallback. The group name may be too long or belong to another queue, and
+     * then no client can commit to it either.
+     */
     private static RedriveEvent unlessUnusable(String queue, RedriveEvent event, RedriveEvent instead) {
         if (event instanceof RedriveEvent.Failed failed
                 && !failed.code().isRetriable()

@@ -29,7 +29,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
-/** The values of queues, to and from the messages of QueueService. Malformed ones throw IllegalArgumentException. Pure. */
+/**
+ * Converts between the broker's queue types and the gRPC messages of {@code QueueService}. Malformed messages cause
+ * IllegalArgumentException. Pure.
+ */
 final class LeaseMessages {
     private static final int QUEUE_CHARS_MAX = 32_767;
     private static final int MEMBER_CHARS_MAX = 64;

@@ -30,8 +30,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A worker's stream. Credit is used at once, and the session then waits for work only if it got none. What arises in one
- * turn of the loop goes in one response. Everything but the callbacks runs on the session's loop, which owns the state.
+ * Serves the gRPC stream on which a queue worker leases and settles records.
+ *
+ * <p>The worker's credit is used at once, and the session waits for work only if it got no records. The output of one
+ * loop iteration goes into one response. Everything except the gRPC callbacks runs on the session's loop, which owns
+ * the state.
  */
 final class LeaseSession implements StreamObserver<LeaseRecordsRequest> {
     private static final int BYTES_DEFAULT = 1 << 20;
@@ -42,7 +45,7 @@ final class LeaseSession implements StreamObserver<LeaseRecordsRequest> {
     /** The stream is not read while this many settlements wait for the store. */
     private static final int UNANSWERED_MAX = 1_000;
 
-    /** Nor is it read while the client may have left this many answers unread. */
+    /** The stream is not read while the client may have this many unread settlement results. */
     static final int UNREAD_MAX = 10_000;
 
     private final QueueCoordination queues;
@@ -189,7 +192,7 @@ final class LeaseSession implements StreamObserver<LeaseRecordsRequest> {
                 }));
     }
 
-    /** Takes up the leases that the request shows, and settles its spans. */
+    /** Reclaims the leases that the request lists, and settles its offset ranges. */
     static CompletableFuture<PartitionSettled> settle(QueueWorker worker, PartitionSettlements request) {
         PartitionId partition = LeaseMessages.partition(request.getPartition());
         List<Settlement> settlements =
@@ -204,7 +207,7 @@ final class LeaseSession implements StreamObserver<LeaseRecordsRequest> {
                 (first, second) -> LeaseMessages.settled(request.getNumber(), first, second));
     }
 
-    /** Nothing is leased while the client does not read, or its quota is used up. */
+    /** Leases records for the current credit, unless the client is not reading or is throttled. */
     private void take() {
         if (isClosed || credit == 0 || !observer.isReady()) {
             return;
@@ -233,7 +236,7 @@ final class LeaseSession implements StreamObserver<LeaseRecordsRequest> {
             taken.addPartitions(leased);
         }
         next().setTaken(taken.setWantsIdleWorker(acquired.stream().anyMatch(Acquired::wantsIdleWorker)));
-        // A lease that ends later must not be told before its delivery.
+        // Flush now, so that the loss of a lease is never reported before its delivery.
         flush();
         if (acquired.isEmpty()) {
             awaitWork(takeCount);

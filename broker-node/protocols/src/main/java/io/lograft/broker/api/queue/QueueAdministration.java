@@ -36,7 +36,7 @@ import java.util.concurrent.CompletableFuture;
 record QueueAdministration(
         ShareGroups groups, QueueFacts facts, CommandSubmitter controller, DeadLetterGuard deadLetters) {
 
-    /** The settings come first, so that no worker finds the queue without them. */
+    /** Creates a queue. Its settings are stored first, so that no worker finds the queue without them. */
     CompletableFuture<CreateQueueResponse> create(Optional<Caller> caller, CreateQueueRequest request) {
         String queue = LeaseMessages.queue(request.getQueue());
         return groups.describe(queue).thenCompose(found -> {
@@ -66,8 +66,9 @@ record QueueAdministration(
     }
 
     /**
-     * Another user may have chosen it before the queue had topics, and so without the right to read them. A restore names
-     * no topics, and keeps the saved choice.
+     * Rejects a creation that would silently inherit the group's dead-letter topic. Another user may have set that
+     * before the queue had topics, and so without permission to read them. A restore names no topics, and keeps the
+     * saved setting.
      */
     private void refuseInherited(String queue, CreateQueueRequest request) {
         String key = QueueSettingTable.SHARE_DEAD_LETTER_TOPIC.key();
@@ -140,7 +141,7 @@ record QueueAdministration(
         });
     }
 
-    /** A queue that is created under the same name must not inherit the settings. */
+    /** Deletes a queue and its settings, so that a new queue with the same name does not inherit them. */
     CompletableFuture<DeleteQueueResponse> delete(String queue) {
         return groups.delete(LeaseMessages.queue(queue))
                 .thenApply(QueueAdministration::accepted)

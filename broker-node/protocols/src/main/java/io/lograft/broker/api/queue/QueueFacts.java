@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What this broker's metadata and configuration say about queues and their topics. Safe for use by several threads. */
+/**
+ * Reads and checks the settings of queues and their topics, from this broker's metadata and configuration. Thread-safe.
+ */
 public record QueueFacts(ClusterState state, SettingSources sources) {
     private static final long FOR_EVER = -1;
 
@@ -22,7 +24,7 @@ public record QueueFacts(ClusterState state, SettingSources sources) {
         return SettingSources.values(sources.groupLayers(image, queue));
     }
 
-    /** -1 if the topic deletes nothing by age, or does not exist. */
+    /** Returns the topic's retention time, or -1 if it deletes nothing by age or does not exist. */
     long retentionMs(Optional<TopicImage> topic) {
         Map<String, String> settings = topic.map(
                         found -> SettingSources.values(sources.topicLayers(state.image(), found)))
@@ -32,7 +34,10 @@ public record QueueFacts(ClusterState state, SettingSources sources) {
         return retention != null && cleanup.contains("delete") ? Long.parseLong(retention) : FOR_EVER;
     }
 
-    /** Throws if retention would delete a record during one of these pauses. The controller refuses malformed ones. */
+    /**
+     * Throws if a retry backoff is longer than a topic's retention. Malformed values are left for the controller to
+     * reject.
+     */
     void checkPauses(Map<String, String> settings, List<String> topics) {
         for (String topic : topics) {
             long retentionMs = retentionMs(state.image().topic(topic));
@@ -50,7 +55,10 @@ public record QueueFacts(ClusterState state, SettingSources sources) {
         }
     }
 
-    /** Throws unless this broker knows the settings that the client has seen. Else a queue could start by the defaults. */
+    /**
+     * Throws if this broker's metadata is older than the client's. Otherwise a queue could start with the default
+     * settings.
+     */
     void checkKnows(long metadataIndex) {
         long own = state.image().index();
         if (own < metadataIndex) {

@@ -29,7 +29,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Serves the calls of a redrive. The futures fail with the status for the client. Safe for use by several threads. */
+/**
+ * Handles the gRPC call that redrives a queue's dead letters, which offers them to its workers again. The futures fail
+ * with the status for the client. Thread-safe.
+ */
 public record QueueRedrives(QueueLeaders queues, LeadershipBarrier barrier, RedriveGroup group) {
     static boolean isServedIn(ClusterImage image) {
         return image.supports(Feature.BROKER_REDRIVES);

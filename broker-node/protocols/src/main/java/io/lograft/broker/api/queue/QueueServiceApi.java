@@ -50,7 +50,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Serves the workers and operators of queues. Safe for use by several threads. */
+/** Serves the gRPC {@code QueueService} to the workers and operators of queues (share groups). Thread-safe. */
 public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase {
 
     private static final int PARTITIONS_MAX = 10_000;
@@ -66,7 +66,7 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
     private final EventLoopGroup loops;
     private final AtomicInteger sessionCount = new AtomicInteger();
 
-    /** Workers' sessions run on the loops in turn. */
+    /** Creates the service. Worker sessions are assigned to the loops round-robin. */
     public QueueServiceApi(
             ShareGroups groups,
             QueueFacts facts,
@@ -89,7 +89,10 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
                 responses);
     }
 
-    /** The session is not closed, as that would release a lease that it has renewed. */
+    /**
+     * Settles records outside a stream. The worker session is left open, because closing it would release a lease that
+     * it has renewed.
+     */
     @Override
     public void settleRecords(SettleRecordsRequest request, StreamObserver<SettleRecordsResponse> client) {
         Responder.serve(client, () -> {

@@ -1,6 +1,6 @@
 /**
- * Queues over gRPC: {@link io.lograft.broker.api.queue.QueueServiceApi} translates between the messages and the services
- * that Kafka's front uses too. A worker's stream is a {@code LeaseSession}, on a fetch loop. Rights are checked before, by
- * the gate.
+ * The gRPC API of queues (share groups). {@link io.lograft.broker.api.queue.QueueServiceApi} translates its messages
+ * for the services that the Kafka protocol uses too. A worker's stream is a {@code LeaseSession}, and runs on a fetch
+ * loop. ACLs are checked earlier, by the interceptor.
  */
 package io.lograft.broker.api.queue;

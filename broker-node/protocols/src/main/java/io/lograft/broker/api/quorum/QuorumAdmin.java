@@ -25,20 +25,25 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Describes and changes the metadata quorum, by way of its leader. Safe for use by several threads. */
+/**
+ * Serves the gRPC admin calls that describe the metadata quorum and change its voters or leader. They go through the
+ * quorum's leader. Thread-safe.
+ */
 public final class QuorumAdmin {
     private static final int CHANGE_MS = 30_000;
     private static final int CHANGE_MS_MAX = 300_000;
 
-    /** The way to the controller. */
+    /** Sends a voter change to the controller. */
     public interface VoterChanger {
         /** Fails with a StatusRuntimeException that says why. */
         CompletableFuture<ChangeVotersResponse> change(ChangeVotersRequest.Builder change);
     }
 
-    /** Asks a broker which voter its metadata directory makes it. */
+    /** Queries a broker for the voter identity that its metadata directory holds. */
     public interface VoterIdentities {
-        /** Empty if the broker is down, does not answer, or has no such directory. Never fails. */
+        /**
+         * Returns the voter, or empty if the broker is down, does not respond, or has no such directory. Never fails.
+         */
         CompletableFuture<Optional<Voter>> ask(BrokerId broker);
     }
 
@@ -59,7 +64,7 @@ public final class QuorumAdmin {
         Responder.answerLater(client, described.thenCompose(view -> {
             DescribeQuorumResponse plain = QuorumMessages.toProto(view.orElseThrow(
                     () -> new RefusedException(ErrorCode.CONTROLLER_UNAVAILABLE, reader.whyUnknown())));
-            // A broker that asks for the leader's view looks at the silent voters itself.
+            // A broker that requests the leader's view checks the unresponsive voters itself.
             return request.getOwnViewOnly() ? CompletableFuture.completedFuture(plain) : withCauses(plain);
         }));
     }
@@ -75,7 +80,10 @@ public final class QuorumAdmin {
                         .build());
     }
 
-    /** The leader cannot tell a voter that is down from one whose broker came back with an empty disk. */
+    /**
+     * Checks whether an unresponsive voter has a new directory. The leader cannot distinguish a voter that is down from
+     * one that came back with an empty disk.
+     */
     private CompletableFuture<VoterState> withCause(VoterState voter) {
         if (voter.getSilentMs() <= QuorumStatus.SILENT_MS_MAX) {
             return CompletableFuture.completedFuture(voter);

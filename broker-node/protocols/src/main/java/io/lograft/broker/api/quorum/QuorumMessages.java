@@ -13,7 +13,10 @@ import io.lograft.proto.v1.VoterState;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Descriptions of the metadata quorum as messages, which brokers exchange as well. Stateless; any thread. */
+/**
+ * Converts the state of the metadata quorum to and from gRPC messages, for clients and other brokers. Stateless and
+ * thread-safe.
+ */
 public final class QuorumMessages {
     private static final long LEADER_MS_MAX = 2_000;
 
@@ -64,7 +67,7 @@ public final class QuorumMessages {
                 wrongClocks);
     }
 
-    /** Asks other brokers for their own views. */
+    /** Returns a call that fetches another broker's local view of the quorum. */
     public static QuorumReader.LeaderCall over(PeerCalls peers) {
         DescribeQuorumRequest request =
                 DescribeQuorumRequest.newBuilder().setOwnViewOnly(true).build();

@@ -25,7 +25,10 @@ import io.lograft.wire.GrpcErrors;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Serves {@code cluster backup}, and the questions of the broker that takes restore points. Safe for use by several threads. */
+/**
+ * Serves the gRPC {@code BackupService}: {@code cluster backup}, and the queries of the broker that takes restore
+ * points. Thread-safe.
+ */
 public final class BackupServiceApi extends BackupServiceGrpc.BackupServiceImplBase {
     private static final long TIMEOUT_MS_MAX = 3_600_000;
 

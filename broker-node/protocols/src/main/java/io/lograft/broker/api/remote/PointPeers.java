@@ -21,7 +21,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
-/** Carries the questions of a restore point to the leaders, and their answers back. Safe for use by several threads. */
+/**
+ * Queries partition leaders over gRPC for the offsets that make up a restore point. Also converts those messages for
+ * the serving side. Thread-safe.
+ */
 public record PointPeers(PeerCalls peers) {
     private static final long ANSWER_MS_MAX = 10_000;
 

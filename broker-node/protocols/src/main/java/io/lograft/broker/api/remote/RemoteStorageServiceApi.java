@@ -33,7 +33,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
-/** Serves {@code storage status}, {@code storage check} and {@code storage verify}. Safe for use by several threads. */
+/**
+ * Serves the gRPC {@code RemoteStorageService}, which backs the commands {@code storage status}, {@code storage check}
+ * and {@code storage verify}. Thread-safe.
+ */
 public final class RemoteStorageServiceApi extends RemoteStorageServiceGrpc.RemoteStorageServiceImplBase
         implements AutoCloseable {
     /** Each verification holds up to 8 MiB of downloads. */

@@ -18,9 +18,9 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /**
- * Joins what the live brokers know of remote storage. Safe for use by several threads.
+ * Collects the remote storage status of all live brokers into one response. Thread-safe.
  *
- * @param worker walks over all partitions, which must not hold up a network thread
+ * @param worker iterates over all partitions, which must not block a network thread
  */
 public record StorageDescriptions(
         ClusterState state, StorageFacts facts, PeerCalls peers, Executor worker, LongSupplier wallMs) {
@@ -80,7 +80,9 @@ public record StorageDescriptions(
                         .build());
     }
 
-    /** The leaders' entries follow those from this broker's metadata, and replace them. */
+    /**
+     * Removes duplicate partitions. The leaders' entries come after those from the local metadata, and replace them.
+     */
     private static DescribeStorageResponse withEachPartitionOnce(DescribeStorageResponse.Builder all) {
         Map<TopicPartition, StoredPartition> byName = new TreeMap<>();
         all.getPartitionsList()

@@ -11,14 +11,17 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks the live brokers whether they have a {@code remote.storage.url}. Safe for use by several threads. */
+/** Finds the live brokers that have no {@code remote.storage.url} configured. Thread-safe. */
 public record StoreSurvey(BrokerId self, boolean hasStore, PeerCalls peers) {
     private static final DescribeStorageRequest REQUEST = DescribeStorageRequest.newBuilder()
             .setBrokersOnly(true)
             .setOwnStateOnly(true)
             .build();
 
-    /** A broker that is down or does not answer is left out. If it has no store, the cluster's health says so later. */
+    /**
+     * Returns the brokers without a store, omitting those that are down or do not respond. The cluster health check
+     * reports those later.
+     */
     public CompletableFuture<List<BrokerId>> brokersWithoutStore(ClusterImage image) {
         Map<BrokerId, CompletableFuture<Boolean>> answers = new TreeMap<>();
         for (BrokerImage broker : image.replicaBrokers()) {

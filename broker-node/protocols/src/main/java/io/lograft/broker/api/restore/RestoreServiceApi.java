@@ -35,7 +35,7 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Serves the calls that restore topics and clusters. Safe for use by several threads. */
+/** Serves the gRPC {@code RestoreService}, which restores topics and clusters from remote storage. Thread-safe. */
 public final class RestoreServiceApi extends RestoreServiceGrpc.RestoreServiceImplBase {
 
     private static final int CALLS_MAX = 32;
@@ -102,7 +102,10 @@ public final class RestoreServiceApi extends RestoreServiceGrpc.RestoreServiceIm
                                 : report));
     }
 
-    /** An open cluster stores the entries too, or its own backups would lose them. The caller is not blocked. */
+    /**
+     * Stores the restored users and ACLs, except an entry that would block the caller. An open cluster stores them too,
+     * or its backups would lose them.
+     */
     private CompletableFuture<CommandReply> put(Optional<Caller> checked, List<AccessEntry> entries) {
         if (checked.isEmpty()) {
             return access.controller().submit(new MetadataCommand.AlterAccess(entries, List.of()));

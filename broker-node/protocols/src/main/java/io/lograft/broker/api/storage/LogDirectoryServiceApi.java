@@ -31,7 +31,7 @@ public final class LogDirectoryServiceApi extends LogDirectoryServiceGrpc.LogDir
     private final DirectoryOperations own;
     private final PeerCalls peers;
 
-    /** Answers for this broker, and asks the others. */
+    /** Creates a service that serves requests about this broker, and forwards the others. */
     public LogDirectoryServiceApi(BrokerId self, DirectoryOperations own, PeerCalls peers) {
         this.self = self;
         this.own = own;

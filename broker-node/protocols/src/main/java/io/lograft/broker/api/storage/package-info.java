@@ -1,6 +1,7 @@
 /**
- * The gRPC service about log directories: {@link io.lograft.broker.api.storage.LogDirectoryServiceApi} answers for this
- * broker by way of the port {@link io.lograft.broker.service.DirectoryOperations}, and asks the others for themselves.
+ * The gRPC service for log directories. {@link io.lograft.broker.api.storage.LogDirectoryServiceApi} serves requests
+ * about this broker through {@link io.lograft.broker.service.DirectoryOperations}, and forwards the others to their
+ * brokers.
  *
  * <p>Threading: called by the network threads; nothing here blocks.
  */

@@ -15,7 +15,10 @@ import io.lograft.wire.WirePartitions;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Messages to and from the coordinator's types. Throws IllegalArgumentException if a message is malformed. Pure. */
+/**
+ * Converts between gRPC messages and the transaction coordinator's types. Throws IllegalArgumentException if a message
+ * is malformed. Pure.
+ */
 final class TransactionMessages {
     private static final int GROUPS_MAX = 1_000;
 

@@ -52,7 +52,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Serves transactions. Safe for use by several threads. */
+/** Serves the gRPC {@code TransactionService} to transactional producers and operators. Thread-safe. */
 public final class TransactionServiceApi extends TransactionServiceGrpc.TransactionServiceImplBase {
     private final TransactionCoordination transactions;
     private final LocalReplicas replicas;
@@ -216,7 +216,10 @@ public final class TransactionServiceApi extends TransactionServiceGrpc.Transact
         return TransactionMessages.status(((TransactionReply.Described) reply).transaction(), state.self());
     }
 
-    /** Answers once the work is done; by then the client may be gone. Both functions refuse by throwing a status. */
+    /**
+     * Responds when the work is done. The client may have cancelled by then. Both functions reject a request by
+     * throwing a status.
+     */
     private static <T, R> void serve(
             StreamObserver<R> client, Supplier<CompletableFuture<T>> work, Function<T, R> response) {
         // A listing fails while a coordinator loads its state, or a loop is overloaded.

@@ -1,8 +1,9 @@
 /**
- * Transactions for gRPC clients: {@link io.lograft.broker.api.transaction.TransactionServiceApi} translates their calls
- * for {@code service.TransactionCoordination}, always in flow V2. Rights are checked before, in {@code api.access}.
+ * Transactions for gRPC clients. {@link io.lograft.broker.api.transaction.TransactionServiceApi} translates their calls
+ * for {@code service.TransactionCoordination}, always with transaction flow V2. ACLs are checked earlier, in
+ * {@code api.access}.
  *
- * <p>Safe for use by several threads. May use the services, the types of {@code transaction} and {@code group}, and the
- * messages of {@code api.group}.
+ * <p>Thread-safe. May use the services, the types of {@code transaction} and {@code group}, and the messages of
+ * {@code api.group}.
  */
 package io.lograft.broker.api.transaction;

@@ -28,7 +28,10 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Shows settings of topics, brokers and groups, each with where its value comes from. */
+/**
+ * Handles Kafka's DescribeConfigs request, which returns the settings of topics, brokers and groups with the source of
+ * each value.
+ */
 public final class ConfigDescriptions implements RequestHandler {
 
     static final String OWNERS = "only topics, brokers and groups have settings";
@@ -72,7 +75,10 @@ public final class ConfigDescriptions implements RequestHandler {
         call.answer(response);
     }
 
-    /** It has the hashes of all passwords, so the right is demanded even where ACLs are not enforced yet. */
+    /**
+     * Exports users and ACLs. They include all password hashes, so the permission is required even if ACLs are not
+     * enforced yet.
+     */
     private void exportAccess(Caller caller, DescribeConfigsResult result) {
         boolean isAllowed = AccessChanges.refusalOf(caller).isEmpty()
                 && caller.gatekeeper()
@@ -116,7 +122,7 @@ public final class ConfigDescriptions implements RequestHandler {
         return configs;
     }
 
-    /** For a request that only validates a new topic with these settings. */
+    /** Returns the configs that a new topic with these overrides would have, for a validate-only request. */
     List<DescribeConfigsResourceResult> ofNewTopic(Map<String, String> own) {
         return configs(sources.newTopicLayers(cluster.image(), own));
     }

@@ -39,7 +39,7 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.Altera
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Changes settings of topics, brokers and groups. */
+/** Handles Kafka's AlterConfigs and IncrementalAlterConfigs requests for topics, brokers and groups. */
 public final class ConfigHandlers {
     private static final byte SET = 0;
     private static final byte DELETE = 1;
@@ -70,7 +70,7 @@ public final class ConfigHandlers {
         this.deadLetters = deadLetters;
     }
 
-    /** The older request: what it does not name goes back to the default. */
+    /** Handles AlterConfigs, which resets every setting that it does not name to its default. */
     public void replace(Call call) {
         AlterConfigsRequestData request = call.request();
         CommandBatch batch = batches.begin(0);
@@ -171,7 +171,7 @@ public final class ConfigHandlers {
                         CommandReply.refused(ErrorCode.INVALID_REQUEST, "the request names " + what + " twice")));
     }
 
-    /** The value that is to hold; lists can be added to and taken from. */
+    /** Returns the value after a SET, APPEND or SUBTRACT operation. */
     private String changed(AlterConfigsResource resource, AlterableConfig config) {
         String value = KafkaFields.orEmpty(config.value());
         if (config.configOperation() == SET) {
@@ -187,7 +187,7 @@ public final class ConfigHandlers {
         return String.join(",", words);
     }
 
-    /** The value that holds now, wherever it comes from; empty for none. */
+    /** Returns the value in effect, from whichever source, or an empty string. */
     private String holding(AlterConfigsResource resource, String key) {
         ClusterImage image = cluster.image();
         List<Layered> settings = switch (resource.resourceType()) {

@@ -11,7 +11,10 @@ import org.apache.kafka.common.message.ListConfigResourcesRequestData;
 import org.apache.kafka.common.message.ListConfigResourcesResponseData;
 import org.apache.kafka.common.message.ListConfigResourcesResponseData.ConfigResource;
 
-/** Lists what has settings: all topics and brokers, and the groups for which one is set. */
+/**
+ * Handles Kafka's ListConfigResources request. Lists all topics and brokers, and the groups that have a config
+ * override.
+ */
 public final class ConfigOwners implements RequestHandler {
     private final KafkaCluster cluster;
 

@@ -33,7 +33,10 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDi
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Tells what is in this broker's log directories, and moves replicas between them. */
+/**
+ * Handles Kafka's DescribeLogDirs and AlterReplicaLogDirs requests, which list this broker's log directories and move
+ * replicas between them.
+ */
 public final class LogDirHandlers {
     private static final long LAG_UNKNOWN = -1;
 
@@ -143,7 +146,10 @@ public final class LogDirHandlers {
                                 : Errors.KAFKA_STORAGE_ERROR));
     }
 
-    /** Kafka's tools repeat their requests, and ask again while a reassignment has not brought the replica here. */
+    /**
+     * Returns the result if no move is to be started. Kafka's tools repeat their requests, and retry until a
+     * reassignment has brought the replica here.
+     */
     private Optional<Errors> answerWithoutMove(String topic, int partition, String path, List<Directory> all) {
         Optional<Directory> target =
                 all.stream().filter(directory -> directory.path().equals(path)).findFirst();

@@ -41,7 +41,7 @@ import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.On
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Elects leaders, moves replicas, and tells which ones are on their way. */
+/** Handles Kafka's ElectLeaders, AlterPartitionReassignments and ListPartitionReassignments requests. */
 public final class PartitionHandlers {
     private static final byte PREFERRED = 0;
     private static final byte UNCLEAN = 1;
@@ -78,7 +78,7 @@ public final class PartitionHandlers {
         CommandBatch batch = batches.begin(request.timeoutMs());
         PartitionChanges together = changes.in(batch);
         wanted.forEach((topic, numbers) -> {
-            // To the SDK's API no partition means all of them, to Kafka's none.
+            // An empty partition list means all partitions in the SDK's API, but none in Kafka's.
             if (isForAll || !numbers.isEmpty()) {
                 results.add(together.elect(topic, numbers, election)
                         .thenApply(outcome -> elected(topic, numbers, outcome, isForAll)));
@@ -89,8 +89,8 @@ public final class PartitionHandlers {
     }
 
     /**
-     * {@code onlyChanged}: who asks for all partitions does not want to hear of those that had the leader they ought
-     * to.
+     * Builds a topic's election results. {@code onlyChanged} omits partitions that needed no election, for a request
+     * about all partitions.
      */
     private static ReplicaElectionResult elected(
             String topic, List<Integer> numbers, PartitionChanges.Outcome outcome, boolean onlyChanged) {
@@ -143,7 +143,10 @@ public final class PartitionHandlers {
         call.answerWith(Call.all(outcomes, PartitionHandlers::reassigned));
     }
 
-    /** Refuses as Kafka does an assignment that the SDK's API takes, where an empty one ends a move. */
+    /**
+     * Rejects, like Kafka, an empty replica list or a forbidden change of the replication factor. The SDK's API accepts
+     * both, and there an empty list cancels a move.
+     */
     private Optional<CommandReply> refusal(String topic, ReassignablePartition asked, boolean mayChangeCount) {
         List<Integer> replicas = asked.replicas();
         int number = asked.partitionIndex();
@@ -186,7 +189,7 @@ public final class PartitionHandlers {
         return response.setResponses(List.copyOf(topics.values()));
     }
 
-    /** Tells which replicas are on their way. */
+    /** Lists the reassignments in progress. */
     public void listMoves(Call call) {
         ListPartitionReassignmentsRequestData request = call.request();
         ListPartitionReassignmentsResponseData response = new ListPartitionReassignmentsResponseData();

@@ -19,7 +19,7 @@ import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPa
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsTopicResult;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Deletes the oldest records of partitions that are led here. */
+/** Handles Kafka's DeleteRecords request for the partitions that this broker leads. */
 public final class RecordDeletionHandler implements RequestHandler {
     private final KafkaCluster cluster;
     private final LeaderDeletions deletions;

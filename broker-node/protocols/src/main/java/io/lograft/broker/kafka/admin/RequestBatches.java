@@ -5,10 +5,10 @@ import io.lograft.broker.service.CommandBatch;
 import io.lograft.broker.service.ProduceLimits;
 import io.lograft.broker.service.TimedSubmitter;
 
-/** Begins the batch of commands for a request about many topics. Safe for use by several threads. */
+/** Creates the batch in which the metadata commands of one Kafka admin request go to the controller. Thread-safe. */
 public record RequestBatches(KafkaCluster cluster, TimedSubmitter controller, ProduceLimits limits) {
 
-    /** {@code timeoutMs}: as the request names it; the broker's default holds if it is not positive. */
+    /** Starts a batch with the request's timeout, or with the broker's default if {@code timeoutMs} is not positive. */
     CommandBatch begin(int timeoutMs) {
         return new CommandBatch(cluster.image(), controller.within(limits.timeoutMs(timeoutMs)));
     }

@@ -21,10 +21,13 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes topics that clients want to use. Safe for use by several threads. */
+/**
+ * Creates missing topics that Kafka clients request metadata for, if {@code auto.create.topics.enable} is set.
+ * Thread-safe.
+ */
 public final class TopicCreation {
     private static final Logger LOG = LoggerFactory.getLogger(TopicCreation.class);
-    /** Other topics are made when their clients ask again. */
+    /** The most concurrent creations. Further topics are created when their clients retry. */
     private static final int UNDER_WAY_MAX = 1_000;
 
     private static final int REPORTED_MAX = 1_000;
@@ -43,8 +46,8 @@ public final class TopicCreation {
     }
 
     /**
-     * A client wants to use topics that do not exist. It is told that they have no leader yet and asks again; by then
-     * they are there. Returns the error for each name.
+     * Starts creating the topics, and returns the error for each name. A topic that is being created gets
+     * LEADER_NOT_AVAILABLE, so that the client retries.
      */
     public Map<String, Errors> createUnasked(Caller caller, List<String> names) {
         CommandBatch batch = batches.begin(0);
@@ -88,7 +91,10 @@ public final class TopicCreation {
         return Errors.LEADER_NOT_AVAILABLE;
     }
 
-    /** Kafka's response has no message, so the log names the rule. A client asks again and again, and is logged once. */
+    /**
+     * Logs the violated rule, because Kafka's response has no message. Each topic is logged once, although its client
+     * keeps retrying.
+     */
     private Errors refusedByPolicy(String name, CommandReply refusal) {
         if (reported.size() >= REPORTED_MAX) {
             reported.clear();

@@ -37,7 +37,7 @@ import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicRe
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Makes topics, gives them more partitions, and deletes them. */
+/** Handles Kafka's CreateTopics, CreatePartitions and DeleteTopics requests. */
 public final class TopicHandlers {
     /** The first version that names topics by id, too. */
     private static final int DELETES_BY_ID = 6;
@@ -112,7 +112,7 @@ public final class TopicHandlers {
                         "partitions " + replicas.keySet() + " are assigned; they are numbered from 0 without a gap"));
     }
 
-    /** For replicas that a client wants to have somewhere. */
+    /** Returns Kafka's error code for a request with an explicit replica assignment. */
     static short placementCode(CommandReply reply) {
         return switch (reply.error()) {
             case INVALID_REQUEST, UNKNOWN_BROKER, INELIGIBLE_REPLICA -> Errors.INVALID_REPLICA_ASSIGNMENT.code();
@@ -120,14 +120,14 @@ public final class TopicHandlers {
         };
     }
 
-    /** For added partitions, whose number of replicas follows from their assignment. */
+    /** Returns Kafka's error code for added partitions, whose replication factor follows from their assignment. */
     private static short assignmentCode(CommandReply reply) {
         return reply.error() == ErrorCode.INVALID_REPLICATION_FACTOR
                 ? Errors.INVALID_REPLICA_ASSIGNMENT.code()
                 : placementCode(reply);
     }
 
-    /** Kafka's word for the default is -1, ours is 0; 0 itself is a mistake, and is to be refused as one. */
+    /** Maps Kafka's -1 for "default" to Lograft's 0. A requested 0 becomes -1, so that it is rejected as invalid. */
     private static int orDefault(int asked) {
         return asked == -1 ? 0 : asked == 0 ? -1 : asked;
     }

@@ -7,7 +7,7 @@ import io.lograft.broker.service.PartitionChanges;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerResponseData;
 
-/** Kafka's request for {@code broker forget}. */
+/** Handles Kafka's UnregisterBroker request, the equivalent of {@code broker forget}. */
 public record UnregisterBrokerHandler(PartitionChanges changes) implements RequestHandler {
     @Override
     public void handle(Call call) {

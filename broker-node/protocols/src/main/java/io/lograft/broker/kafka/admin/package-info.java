@@ -1,2 +1,2 @@
-/** The requests that manage topics, partitions, settings and log directories. */
+/** Handlers for the Kafka requests that manage topics, partitions, configs and log directories. */
 package io.lograft.broker.kafka.admin;

@@ -17,7 +17,7 @@ import org.apache.kafka.common.message.ApiVersionsResponseData.SupportedFeatureK
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Tells which requests are served, in which versions, and with which of Kafka's features. */
+/** Handles Kafka's ApiVersions request, which lists the supported requests, their versions, and the feature levels. */
 public final class ApiVersionsHandler implements RequestHandler {
     /**
      * Tools take the level of {@code metadata.version} for the broker's release, and choose their requests by it. Level
@@ -60,10 +60,11 @@ public final class ApiVersionsHandler implements RequestHandler {
             return;
         }
         if (!call.isUnderstood()) {
-            // The client asks again with a version that is told here.
+            // The client retries with a version from this response.
             response.setErrorCode(Errors.UNSUPPORTED_VERSION.code());
         }
-        // Java takes new features only from a rising epoch. So it is read first, and is never newer than they are.
+        // The Java client accepts new features only with a higher epoch. So the epoch is read first, and is never newer
+        // than the features.
         response.setFinalizedFeaturesEpoch(cluster.image().metadataVersion());
         boolean isTransactional = hasTransactions.getAsBoolean();
         for (ApiKeys api : served) {
@@ -89,7 +90,7 @@ public final class ApiVersionsHandler implements RequestHandler {
         call.answer(response);
     }
 
-    /** Each feature has one level, which never changes. Versions of the answer without these fields leave them out. */
+    /** Adds a feature with its single, fixed level. Older response versions omit these fields. */
     private static void addFeature(ApiVersionsResponseData response, String name, short level) {
         response.supportedFeatures()
                 .add(new SupportedFeatureKey()

@@ -9,7 +9,7 @@ import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Tells which brokers there are. */
+/** Handles Kafka's DescribeCluster request, which lists the brokers. */
 public final class ClusterHandler implements RequestHandler {
     private static final byte BROKERS = 1;
 

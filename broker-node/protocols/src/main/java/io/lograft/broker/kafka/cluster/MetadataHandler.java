@@ -28,7 +28,7 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopi
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Tells brokers, topics and who leads their partitions. */
+/** Handles Kafka's Metadata request, which returns the brokers, topics and partition leaders. */
 public final class MetadataHandler implements RequestHandler {
     private final KafkaCluster cluster;
     private final TopicCreation creation;
@@ -50,7 +50,7 @@ public final class MetadataHandler implements RequestHandler {
                         .setRack(cluster.rack(id))
                         .setHost(address.host())
                         .setPort(address.port())));
-        // Any broker takes what is for the controller, so the client is sent to one that it can reach.
+        // Any broker accepts controller requests, so the client is given one that it can reach.
         response.setControllerId(cluster.state()
                 .controller()
                 .filter(brokers.keySet()::contains)

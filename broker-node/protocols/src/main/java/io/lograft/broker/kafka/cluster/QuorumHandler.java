@@ -19,7 +19,10 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Describes the voters of the metadata quorum, whose log has the offsets of a topic's for Kafka's tools. */
+/**
+ * Handles Kafka's DescribeQuorum request. Presents the Raft indexes of the voters as offsets of the metadata topic that
+ * Kafka's tools expect.
+ */
 public final class QuorumHandler implements RequestHandler {
     private static final String METADATA_LOG = "__cluster_metadata";
 

@@ -23,8 +23,8 @@ import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.Descr
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Describes topics page by page, in the order of their names, with the replicas that may lead though they are not in
- * sync.
+ * Handles Kafka's DescribeTopicPartitions request. Returns topics in pages, sorted by name, with their eligible leader
+ * replicas.
  */
 public final class TopicDescriptions implements RequestHandler {
     private static final int PARTITIONS_MAX = 2_000;
@@ -69,7 +69,7 @@ public final class TopicDescriptions implements RequestHandler {
         call.answer(page.response);
     }
 
-    /** As much as fits into one answer. */
+    /** Builds one page of the response. */
     private static final class Page {
         private final DescribeTopicPartitionsResponseData response = new DescribeTopicPartitionsResponseData();
         private final Set<BrokerId> reachable;
@@ -80,7 +80,7 @@ public final class TopicDescriptions implements RequestHandler {
             this.room = room;
         }
 
-        /** False where the client has to ask again for the rest. */
+        /** Adds a topic. Returns false if the page is full, and the client must request the rest. */
         private boolean add(String name, Optional<TopicImage> topic, int firstPartition) {
             if (room == 0) {
                 response.setNextCursor(new Cursor().setTopicName(name).setPartitionIndex(firstPartition));
@@ -117,7 +117,7 @@ public final class TopicDescriptions implements RequestHandler {
                     .setReplicaNodes(MetadataHandler.numbers(partition.replicaIds()))
                     .setIsrNodes(MetadataHandler.numbers(partition.isr()))
                     .setEligibleLeaderReplicas(MetadataHandler.numbers(partition.eligible()))
-                    // The tools fail on "not known", which is what no list means.
+                    // A null list means "unknown", on which Kafka's tools fail.
                     .setLastKnownElr(List.of())
                     .setOfflineReplicas(MetadataHandler.numbers(partition.replicaIds().stream()
                             .filter(broker -> !reachable.contains(broker))

@@ -1,2 +1,2 @@
-/** The requests that describe the cluster: its versions, brokers, topics and metadata quorum. */
+/** Handlers for the Kafka requests that describe the cluster: its API versions, brokers, topics and metadata quorum. */
 package io.lograft.broker.kafka.cluster;

@@ -5,13 +5,14 @@ import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.protocol.Readable;
 
 /**
- * ApiVersions of version 5, in which a client names the broker that it means to reach (KIP-1242). Kafka's classes know
- * it from 4.4 on. Clients of that age open each connection with it, and a refusal would cost them a round trip.
+ * Parses version 5 of Kafka's ApiVersions request, in which a client names the broker that it expects to reach
+ * (KIP-1242). Kafka's own classes support it only from 4.4. Such clients open every connection with it, and rejecting
+ * it would cost them a round trip.
  */
 public final class AddressedVersionsRequest extends ApiVersionsRequestData {
     public static final short VERSION = 5;
 
-    /** The answer has the layout of this version. */
+    /** The response has the layout of this version. */
     static final short ANSWER_VERSION = 4;
 
     /** Null from a client that knows only a bootstrap address. */
@@ -32,9 +33,9 @@ public final class AddressedVersionsRequest extends ApiVersionsRequestData {
         return length < 0 ? null : fields.readString(length);
     }
 
-    /** True where the client has an address that has gone to another broker or cluster. */
+    /** Returns whether the client expected another broker or cluster at this address. */
     public boolean isForAnotherThan(String ownClusterId, BrokerId self) {
-        // A new broker that has not yet learned its cluster's id cannot tell by it.
+        // A new broker that does not know its cluster id yet cannot compare it.
         return clusterId != null
                 && (brokerId != self.value() || !(ownClusterId.isEmpty() || ownClusterId.equals(clusterId)));
     }

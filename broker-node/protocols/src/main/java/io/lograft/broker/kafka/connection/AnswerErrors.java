@@ -10,9 +10,11 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.Message;
 
 /**
- * Finds the first error code in an answer, at any depth. Kafka's generated classes have no common method for that, but
- * they name their accessors alike. So new kinds of request need no code here. Produce and Fetch are too frequent for
- * reflection. Pure.
+ * Finds the first error code at any depth of a Kafka response, for metrics.
+ *
+ * <p>Kafka's generated classes have no common method for that, but name their accessors alike. So reflection covers new
+ * request types without code here. Produce and fetch responses are too frequent for reflection, and are read directly.
+ * Pure.
  */
 final class AnswerErrors {
     /** The accessors of a class's error codes, and then those of its lists. */
@@ -28,7 +30,7 @@ final class AnswerErrors {
 
     private AnswerErrors() {}
 
-    /** 0 for an answer without errors. */
+    /** Returns the first error code, or 0 if there is none. */
     static short first(Message answer) {
         return switch (answer) {
             case ProduceResponseData produced -> ofProduce(produced);

@@ -12,9 +12,7 @@ import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.protocol.Writable;
 import org.apache.kafka.common.record.internal.BaseRecords;
 
-/**
- * Turns an answer into buffers to be sent one after the other. Records are not copied: they are buffers of their own.
- */
+/** Serializes a Kafka response into a list of buffers. Record batches are not copied, but become separate buffers. */
 final class AnswerWriter implements Writable {
     private static final int SIZE_BYTES = 4;
 
@@ -27,7 +25,7 @@ final class AnswerWriter implements Writable {
         this.fields = allocator.buffer(bytes);
     }
 
-    /** The size, the header and the answer. */
+    /** Serializes the size, the header and the body of a response. */
     static List<ByteBuf> write(
             ByteBufAllocator allocator, int correlationId, short headerVersion, ApiMessage answer, short version) {
         ObjectSerializationCache cache = new ObjectSerializationCache();

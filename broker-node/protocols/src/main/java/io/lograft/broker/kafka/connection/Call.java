@@ -19,7 +19,10 @@ import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** One request and its answer, which may come on any thread, once. */
+/**
+ * One parsed Kafka request, with its caller and connection. Its handler sets the response exactly once, from any
+ * thread.
+ */
 public final class Call {
     private static final int VERSION_AT = 2;
     private static final int CORRELATION_ID_AT = 4;
@@ -48,25 +51,25 @@ public final class Call {
         /** Rises with each connection that the broker accepts, from 1. */
         long number();
 
-        /** Address of the client, for people. */
+        /** Returns the client's address, for display. */
         String clientHost();
 
-        /** False once no answer can reach the client. Requests that have arrived are still served then. */
+        /** Returns false once no response can reach the client. Requests that have already arrived are still served. */
         boolean isOpen();
 
         /** Completes after the connection has ended, and its last requests have begun. */
         CompletableFuture<Void> ended();
 
-        /** The client's identity. Network loop only. */
+        /** Returns the authentication state. Network loop only. */
         SignIn signIn();
 
-        /** Takes the batches of this client; made with the first one. Network loop only. */
+        /** Returns the intake for this client's batches, and creates it on first use. Network loop only. */
         ProduceIntake produceIntake(Supplier<ProduceIntake> first);
 
-        /** Serves the fetches of this client; chosen with the first one. Network loop only. */
+        /** Returns the loop for this client's fetches, and chooses it on first use. Network loop only. */
         EventLoop fetchLoop(Supplier<EventLoop> first);
 
-        /** The connection's fetch session. For the fetch that is being served. */
+        /** Returns the connection's fetch session. Only the fetch that is being served may use it. */
         IncrementalFetch fetchSession();
 
         /** Ends the connection, as a call has failed for a reason that is not the client's. Any thread. */
@@ -75,7 +78,7 @@ public final class Call {
         /** Ends the connection, which the client is to notice. Any thread. */
         void end(String why);
 
-        /** A call is ready to be answered. Any thread. */
+        /** Signals that a response is ready to be written. Any thread. */
         void ready();
     }
 
@@ -91,8 +94,8 @@ public final class Call {
     }
 
     /**
-     * Reads a request. The request of a version of ApiVersions that is not known yet is left empty, as the answer tells
-     * the client which one to take. Throws {@link UnreadableRequestException} for what cannot be answered.
+     * Parses a request. An unknown version of ApiVersions is left without a body, because the response lists the
+     * versions to use. Throws {@link UnreadableRequestException} if no response is possible.
      */
     public static Call read(ByteBuffer frame, Connection connection) {
         int frameBytes = frame.remaining();
@@ -184,19 +187,22 @@ public final class Call {
     }
 
     /**
-     * Completes when the answer has left, or the connection has ended. Each call has its own, as a future keeps all
-     * that waits for it, and a connection lasts for months.
+     * Returns a future that completes when the response is sent or the connection has ended. Each request has its own,
+     * because a future retains its callbacks and a connection may last for months.
      */
     public CompletableFuture<Void> over() {
         return over;
     }
 
-    /** Completes when this call, a fetch, holds up a request of another kind. */
+    /** Returns a future that completes when this fetch blocks a request of another type. */
     public CompletableFuture<Void> inTheWay() {
         return inTheWay;
     }
 
-    /** The user that was signed in when the call's turn came. First asked on the network loop. */
+    /**
+     * Returns the user that was authenticated when the request began to be processed. The first call must be on the
+     * network loop.
+     */
     public Caller caller() {
         if (caller == null) {
             caller = connection.signIn().caller(clientId, api.name);
@@ -204,13 +210,13 @@ public final class Call {
         return caller;
     }
 
-    /** Changes the answer, if there is one, before it is written. To be called before the call is served. */
+    /** Registers a change to apply to the response, if any, before it is written. Call before the request is served. */
     @SuppressWarnings("unchecked") // Each rule knows what it is for.
     public <R extends ApiMessage> void amend(Consumer<R> change) {
         amendments = amendments.andThen(message -> change.accept((R) message));
     }
 
-    /** Answers. Any thread. */
+    /** Sets the response. Any thread. */
     public void answer(ApiMessage message) {
         if (!isAnswered.compareAndSet(false, true)) {
             throw new IllegalStateException(api.name + " is answered twice");
@@ -220,7 +226,7 @@ public final class Call {
         connection.ready();
     }
 
-    /** Answers once the answer is there. Any thread. */
+    /** Sets the response when the future completes, or fails the connection. Any thread. */
     public void answerWith(CompletableFuture<? extends ApiMessage> coming) {
         coming.whenComplete((message, failure) -> {
             if (failure == null) {
@@ -238,7 +244,7 @@ public final class Call {
                         parts.stream().map(CompletableFuture::join).collect(Collectors.toCollection(ArrayList::new))));
     }
 
-    /** Ends the call without an answer, as the client asked for none. Any thread. */
+    /** Completes the request without a response, because the client expects none. Any thread. */
     public void end() {
         answer(null);
     }
@@ -247,12 +253,12 @@ public final class Call {
         return isReady;
     }
 
-    /** Null for a call that gets none. */
+    /** Returns the response, or null if the request gets none. */
     public ApiMessage answer() {
         return answer;
     }
 
-    /** The answer as it is written. Network loop, once. */
+    /** Applies the amendments and returns the response. Call once, on the network loop. */
     ApiMessage amendedAnswer() {
         amendments.accept(answer);
         return answer;

@@ -5,9 +5,12 @@ import io.lograft.broker.transport.BrokerTls;
 import io.netty.channel.Channel;
 import java.util.Optional;
 
-/** Sets up the connections of all listeners, which share the memory for requests. Safe for use by several threads. */
+/**
+ * Builds the Netty pipeline of each new Kafka connection. All listeners share one memory pool for requests.
+ * Thread-safe.
+ */
 public final class ConnectionSetup {
-    /** As Kafka has it. */
+    /** The largest request, as in Kafka. */
     private static final int FRAME_BYTES_MAX = 100 << 20;
 
     private final FrameMemory memory;

@@ -12,12 +12,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 
 /**
- * Cuts what a connection brings into frames: four bytes with the size, then a request. Each frame is an array of its
- * own, as the log keeps the batches that it brings. The buffer of a large frame grows with its bytes, so that a size
- * alone costs little.
+ * Splits the bytes of a Kafka connection into frames, each a four-byte size and a request. Each frame gets its own
+ * array, because the log retains the batches in it. A large frame's buffer grows as its bytes arrive, so announcing a
+ * size costs little.
  *
- * <p>Passes {@link ByteBuffer}s on, each with its bytes taken from {@link FrameMemory}. Owned by: the connection's
- * network loop.
+ * <p>Emits {@link ByteBuffer}s, whose sizes are reserved in {@link FrameMemory}. Owned by: the connection's network
+ * loop.
  */
 final class FrameDecoder extends ChannelInboundHandlerAdapter {
     static final int UNFINISHED_SECONDS = 15;
@@ -25,7 +25,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     private static final int SIZE_BYTES = 4;
     private static final int FIRST_BYTES = FrameMemory.ORDINARY_BYTES_MAX;
     private static final int GROWTH = 4;
-    /** Of a request: key, version and correlation id. */
+    /** The smallest request: API key, version and correlation id. */
     private static final int FRAME_BYTES_MIN = 8;
 
     private static final int TLS_HANDSHAKE = 0x16;
@@ -48,7 +48,9 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     private ChannelHandlerContext context;
     private Future<?> progressCheck;
 
-    /** Bare messages are those of SASL without a header. They may be shorter than any request, and even empty. */
+    /**
+     * Creates a decoder. Raw SASL messages have no request header, so they may be shorter than any request, or empty.
+     */
     FrameDecoder(FrameMemory.Frames memory, IntSupplier frameBytesMax, BooleanSupplier takesBareMessages) {
         this.takesBareMessages = takesBareMessages;
         this.memory = memory;
@@ -68,7 +70,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
         memory.close();
     }
 
-    /** Reads no more from the connection while too many of its calls are not answered. */
+    /** Pauses or resumes reading, depending on whether too many requests are in flight. */
     void holdBack(boolean isTooMuch) {
         if (isHeldBack != isTooMuch) {
             isHeldBack = isTooMuch;
@@ -94,7 +96,8 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Ends a connection that owes the rest of the same frame at two checks in a row, as others may wait for its memory.
+     * Closes a connection whose frame is still incomplete at two consecutive checks, because others may be waiting for
+     * its memory.
      */
     private void checkProgress() {
         boolean isOwed = held == null && !isHeldBack && sizeBytesRead > 0;
@@ -177,7 +180,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
         context.executor().execute(this::resume);
     }
 
-    /** There is memory now. */
+    /** Continues reading once the frame's memory has been granted. */
     private void resume() {
         if (isClosed) {
             memory.release(size);

@@ -5,10 +5,11 @@ import io.lograft.broker.budget.TenantByteBudget;
 import java.util.function.Supplier;
 
 /**
- * Bounds what the unanswered requests of all connections take. A connection asks before it reads a request, and waits
- * for its turn while its user has no room, so one that has begun can always be read to its end. Small, ordinary and
- * large requests have a room each, so that records which wait for a slow disk hold up no heartbeat. Safe for use by
- * several threads.
+ * Limits the memory of the in-flight requests of all Kafka connections.
+ *
+ * <p>A connection reserves a request's size before reading it, and queues while its user has no share left. So a
+ * request that has begun can always be read completely. Small, ordinary and large requests have separate budgets, so
+ * that records waiting for a slow disk do not block heartbeats. Thread-safe.
  */
 final class FrameMemory {
     /** Twice what clients send at most by default. */
@@ -26,7 +27,7 @@ final class FrameMemory {
         large = new TenantByteBudget(bytesMax / 2);
     }
 
-    /** For a new connection, whose user changes when it signs in. The caller closes it. */
+    /** Opens the account of a new connection, whose user changes when it authenticates. The caller closes it. */
     Frames open(Supplier<Tenant> user) {
         return new Frames(user);
     }
@@ -42,7 +43,10 @@ final class FrameMemory {
             this.user = user;
         }
 
-        /** Takes so many bytes at once, or else later: then {@code granted} runs once they are taken, on any thread. */
+        /**
+         * Reserves the bytes and returns true, or returns false and runs {@code granted} on any thread once they are
+         * reserved.
+         */
         boolean take(int frameBytes, Runnable granted) {
             return claimFor(frameBytes).take(user.get(), frameBytes, granted);
         }

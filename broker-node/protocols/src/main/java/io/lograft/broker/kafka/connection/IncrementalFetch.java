@@ -18,19 +18,20 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A connection's fetch session: the client names only partitions whose position has changed, and gets only those with
- * news. It ends with the connection; a client that names it afterwards is told to begin another.
+ * The incremental fetch session (KIP-227) of one Kafka connection. The client sends only the partitions whose position
+ * has changed, and gets only those with changes. The session ends with its connection, and a client that uses its id
+ * afterwards must start a new one.
  *
  * <p>Owned by: the request that is being served; a connection has one fetch at a time.
  */
 public final class IncrementalFetch {
-    /** Of a request outside of any session, and of the answer to it. */
+    /** The session id of sessionless requests and responses. */
     private static final int NO_SESSION = 0;
 
     private static final int FIRST_EPOCH = 0;
     private static final int LAST_EPOCH = -1;
 
-    /** Bounds the memory of a connection; a client with more names them all each time. */
+    /** Limits the memory of a connection. A client with more partitions must send full fetch requests. */
     private final int partitionsMax;
 
     /** In the order in which they are read; those that had records go to the end. */
@@ -39,7 +40,7 @@ public final class IncrementalFetch {
     private int id = NO_SESSION;
     private int epoch;
     private boolean isIncremental;
-    /** Of the request that began the session. */
+    /** How the request that created the session identified topics. */
     private Naming naming;
 
     IncrementalFetch(int partitionsMax) {
@@ -55,7 +56,7 @@ public final class IncrementalFetch {
     /** A partition as the client names it: by the name of the topic or, in newer versions, by its id. */
     private record Key(String topic, Uuid topicId, int partition) {}
 
-    /** How a partition is read, and what the client was told last. */
+    /** A partition's fetch parameters, and the state last sent to the client. */
     private static final class Reading {
         private FetchPartition asked;
         private long highWatermark = -1;
@@ -86,7 +87,7 @@ public final class IncrementalFetch {
         }
     }
 
-    /** Takes a request into the session; anything but NONE refuses it. */
+    /** Applies a request to the session. Any result other than NONE rejects the request. */
     public Errors begin(FetchRequestData request, Naming requestNaming) {
         isIncremental = request.sessionEpoch() != FIRST_EPOCH && request.sessionEpoch() != LAST_EPOCH;
         if (!isIncremental) {
@@ -117,7 +118,7 @@ public final class IncrementalFetch {
         }
         add(request.topics());
         if (readings.size() > partitionsMax || hasOverlongName(request)) {
-            // The client begins again, and is told then that there is no session for so many.
+            // The client retries with a full fetch, and gets no session for this many partitions.
             readings.clear();
             id = NO_SESSION;
             return Errors.FETCH_SESSION_ID_NOT_FOUND;
@@ -167,7 +168,7 @@ public final class IncrementalFetch {
         return topics;
     }
 
-    /** Leaves out of the answer what the client knows. */
+    /** Sets the session id, and removes unchanged partitions from the response. */
     public void end(FetchResponseData response) {
         response.setSessionId(id);
         if (id == NO_SESSION) {

@@ -26,9 +26,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The calls of one connection. Clients expect their answers in the order of their requests, and most expect that one
- * request takes effect before the next; so a call begins when those before it are answered. Produced batches alone
- * overlap: they begin in their order, and many wait for the same fsync.
+ * Processes the requests of one Kafka client connection in order.
+ *
+ * <p>Clients expect responses in request order, and most expect each request to take effect before the next. So a
+ * request starts only after the earlier ones have their responses. Only Produce requests overlap: they start in order,
+ * and many wait for the same fsync.
  *
  * <p>Owned by: the connection's network loop.
  */
@@ -55,14 +57,14 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
             (delayMs, task) -> context.executor().schedule(task, delayMs, TimeUnit.MILLISECONDS),
             () -> context.channel().isActive(),
             this::resume);
-    /** So many of the calls have begun, the oldest first. */
+    /** The number of queued requests that have started, counted from the oldest. */
     private int begun;
 
     private long callBytes;
     private boolean isBeginning;
     private boolean isPaused;
 
-    /** Of the next call to begin; null until its turn has come. */
+    /** The preparation of the next request to start. Null until that request is due. */
     private CompletableFuture<Void> preparation;
 
     private ProduceIntake intake;
@@ -83,7 +85,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         context = added;
     }
 
-    /** A connection that is carried to the gRPC port is counted there. */
+    /** Closes the meters. A connection that is proxied to the gRPC port is counted there. */
     @Override
     public void handlerRemoved(ChannelHandlerContext removed) {
         signIn.meters().close();
@@ -119,7 +121,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         return signIn;
     }
 
-    /** True while a call is under way that needs a user. */
+    /** Returns whether a request that needs authentication is in progress. */
     boolean isServing() {
         return begun > 0 && !SignIn.REQUESTS.contains(calls.getFirst().api());
     }
@@ -210,8 +212,8 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     }
 
     /**
-     * A fetch stops waiting for records when it holds up another kind of request. Not so for another fetch: a client that
-     * always has two under way would never rest, and Kafka's own tests expect a closing consumer to wait.
+     * Ends the wait of a fetch that blocks a request of another type. A second fetch does not end it: a client that
+     * always pipelines two would spin, and Kafka's own tests expect a closing consumer to wait.
      */
     private void hurryFetch() {
         if (begun > 0 && isFetch(calls.getFirst()) && !calls.stream().allMatch(KafkaConnection::isFetch)) {
@@ -243,7 +245,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         if (isPaused) {
             holdBackOrRead();
         } else {
-            // The call is served at once, as Kafka serves all, and its connection waits in its place.
+            // The request is served at once and the connection is muted instead, as Kafka always does.
             decoder.mute(true);
         }
         return isPaused;
@@ -259,7 +261,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         holdBackOrRead();
     }
 
-    /** Null where the next one, if there is any, has to wait. */
+    /** Returns the next request that may start, or null. */
     private Call nextToBegin() {
         if (begun == calls.size() || !context.channel().isWritable()) {
             return null;
@@ -300,7 +302,8 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
                 call.over().complete(null);
             }
             usage.ended(call);
-            // Only now: a call whose answer cannot be written ends with the connection.
+            // Removed only after the write, so that closing the connection cleans up a request whose response cannot be
+            // written.
             calls.removeFirst();
             begun--;
             callBytes -= call.frameBytes();
@@ -344,9 +347,9 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     }
 
     /**
-     * The requests of a client that has gone are still served, such as to leave a group, and are not answered. Those of
-     * a transaction are dropped: the producer sends them again, and a late copy could hit its next transaction.
-     * So are fetches, because the connection's session serves one at a time.
+     * Serves the remaining requests of a disconnected client, such as LeaveGroup, without responding. Transactional
+     * requests are dropped, because the producer resends them and a late copy could affect its next transaction.
+     * Fetches are dropped too, because the session serves one at a time.
      */
     @Override
     public void channelInactive(ChannelHandlerContext inactive) {
@@ -376,7 +379,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         signIn.meters().close();
     }
 
-    /** Ends the connection, with a word in the log where it was not the client that went. */
+    /** Closes the connection. Logs a warning or an error unless the connection merely broke. */
     @Override
     public void exceptionCaught(ChannelHandlerContext failed, Throwable cause) {
         if (cause instanceof IOException || cause.getCause() instanceof SSLException) {

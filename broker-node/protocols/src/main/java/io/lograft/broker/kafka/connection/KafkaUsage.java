@@ -8,7 +8,9 @@ import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Counts the requests of one connection, by kind and by client. Owned by: the connection's network loop. */
+/**
+ * Records the request metrics of one Kafka connection, by API and by client. Owned by: the connection's network loop.
+ */
 final class KafkaUsage {
     private final SignIn signIn;
 
@@ -28,7 +30,7 @@ final class KafkaUsage {
         }
     }
 
-    /** Before the buffers are written, which empties them. */
+    /** Counts the bytes of a response. Call before the buffers are written, which drains them. */
     void sent(Call call, List<ByteBuf> answer) {
         if (call.isUnderstood()) {
             int bytes = 0;

@@ -8,11 +8,14 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.RecordsSend;
 
-/** Batches that were read from a log, as part of an answer. Their bytes are valid until the call is over. */
+/**
+ * The record batches in a Kafka fetch response, as uncopied slices of log buffers. They are valid until the response
+ * has been sent.
+ */
 public record LogSlices(List<ByteBuffer> buffers, int sizeInBytes) implements BaseRecords {
     public static final LogSlices NONE = new LogSlices(List.of(), 0);
 
-    /** How many bytes of an answer are records. */
+    /** Returns how many bytes of a response are records. */
     public static int bytesIn(ApiMessage answer) {
         if (answer instanceof ShareFetchResponseData shared) {
             return shared.responses().stream()
@@ -32,7 +35,7 @@ public record LogSlices(List<ByteBuffer> buffers, int sizeInBytes) implements Ba
         return bytes;
     }
 
-    /** For Kafka's own way to send, which is not used here. */
+    /** Always throws, because Kafka's own send path is not used. */
     @Override
     public RecordsSend<? extends BaseRecords> toSend() {
         throw new IllegalStateException("records are sent by AnswerWriter");

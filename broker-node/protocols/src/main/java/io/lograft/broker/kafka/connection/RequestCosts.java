@@ -21,8 +21,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Charges Kafka's requests to their callers' quotas. An answer tells how long the next request will be held, so that
- * the client waits by itself and counts no timeout.
+ * Charges Kafka requests to their callers' quotas, and sets the throttle time in responses. The client then backs off
+ * by itself instead of timing out.
  */
 public final class RequestCosts {
     private RequestCosts() {}
@@ -49,8 +49,8 @@ public final class RequestCosts {
     }
 
     /**
-     * True for records that wait for their quota and want an answer. A client that leaves without the answer sends them
-     * again, so to write them would let it pass its quota by reconnecting.
+     * Returns whether this is a throttled Produce request that expects a response. A client that disconnects will
+     * resend it, so writing it would let the client evade its quota by reconnecting.
      */
     static boolean isUnpaidWrite(Call call) {
         return call.<ApiMessage>request() instanceof ProduceRequestData produce
@@ -58,7 +58,7 @@ public final class RequestCosts {
                 && delayMs(call) > 0;
     }
 
-    /** For a request that is about to be served. A fetch charges its records itself. */
+    /** Charges a request that is about to be served. A fetch charges its records itself. */
     public static void charge(Call call, KafkaCluster cluster) {
         Quota.Kind kind = kind(call.api());
         Optional<Quota> quota = call.caller().quota(kind);

@@ -2,13 +2,13 @@ package io.lograft.broker.kafka.connection;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Serves one kind of request. Safe for use by several threads. */
+/** Handles one type of Kafka protocol request. Thread-safe. */
 @FunctionalInterface
 public interface RequestHandler {
 
     /**
-     * Has the call answered, now or later. Runs on the connection's network loop and must not block. Throws
-     * IllegalArgumentException for a request that makes no sense; the connection ends then.
+     * Responds to the request, now or later. Runs on the connection's network loop and must not block. Throws
+     * IllegalArgumentException for an invalid request, which closes the connection.
      */
     void handle(Call call);
 

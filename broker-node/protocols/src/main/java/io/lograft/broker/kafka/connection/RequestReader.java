@@ -6,8 +6,8 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
- * The fields of one request, with a limit on the items of its lists. An item may take one byte in the frame and
- * hundreds in the request and its answer, so the size of a frame does not bound their memory.
+ * Reads the fields of one Kafka request, and limits the total number of list items. An item may take one byte on the
+ * wire but hundreds in the parsed request and its response, so the frame size alone does not limit memory.
  */
 final class RequestReader extends ByteBufferAccessor {
     /** Above the number of partitions that a broker can hold. */
@@ -34,14 +34,17 @@ final class RequestReader extends ByteBufferAccessor {
         return number;
     }
 
-    /** Kafka's generated classes ask this between reading the length of a list and making room for it. */
+    /**
+     * Counts the items of a list. Kafka's generated classes call this between reading a list's length and allocating
+     * it.
+     */
     @Override
     public int remaining() {
         count(Math.clamp(lastNumber, 0, super.remaining()));
         return super.remaining();
     }
 
-    /** Passes the field over: nothing here reads it, and a fetch session would keep it. */
+    /** Skips the field. Nothing here reads it, and a fetch session would retain it. */
     @Override
     public List<RawTaggedField> readUnknownTaggedField(List<RawTaggedField> unknown, int tag, int size) {
         count(1);

@@ -37,11 +37,11 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * The identity of one connection's client: the owner of its certificate, or its SASL user. So one port serves what
- * Kafka has PLAINTEXT, SSL, SASL_PLAINTEXT and SASL_SSL for. Owned by: the connection's network loop.
+ * Authenticates the client of one Kafka connection, by TLS certificate or SASL, and holds its identity. One port can
+ * thus serve PLAINTEXT, SSL, SASL_PLAINTEXT and SASL_SSL clients. Owned by: the connection's network loop.
  */
 public final class SignIn {
-    /** The requests that a client needs in order to sign in. */
+    /** The requests that are allowed before authentication. */
     public static final Set<ApiKeys> REQUESTS =
             Set.of(ApiKeys.API_VERSIONS, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
 
@@ -66,7 +66,7 @@ public final class SignIn {
     private boolean takesToken;
     private boolean takesBareMessages;
     private boolean hasChosenMechanism;
-    /** Null while none is under way, and while a message of it is checked. */
+    /** The SASL exchange in progress. Null if there is none, and while one of its messages is being checked. */
     private SaslExchange exchange;
 
     /** The listeners are numbered from 0. */
@@ -92,7 +92,7 @@ public final class SignIn {
         tenant = Tenant.of(who);
     }
 
-    /** Whose share of the memory the connection uses: its address's until it has signed in. */
+    /** Returns the tenant charged for the connection's memory. Before authentication, that is the client's address. */
     Tenant tenant() {
         return tenant;
     }
@@ -105,7 +105,10 @@ public final class SignIn {
         return new Caller(gatekeeper, identity, clientId, request, false, meter(clientId));
     }
 
-    /** The sign-in itself counts for no client, or each client would be listed as anonymous too. */
+    /**
+     * Returns the client's meter. Requests before authentication are not counted, or every client would also be listed
+     * as anonymous.
+     */
     ClientMeter meter(String clientId) {
         return isAwaited() ? ClientMeter.UNCOUNTED : meters.of(identity.name(), clientId);
     }
@@ -118,17 +121,19 @@ public final class SignIn {
         return gatekeeper.requests();
     }
 
-    /** True while the client still has to sign in. */
     public boolean isAwaited() {
         return gatekeeper.isEnforcing() && identity.isAnonymous();
     }
 
-    /** Of a request until then: small ones take nothing of the memory that others wait for. */
+    /**
+     * Returns the request size limit before authentication. Small requests do not use the memory that other clients
+     * wait for.
+     */
     int messageBytesMax() {
         return takesToken || mayGetBareTicket() ? TOKEN_BYTES_MAX : FrameMemory.SMALL_BYTES_MAX;
     }
 
-    /** The handshake of TLS is done. */
+    /** Identifies the client by its certificate after the TLS handshake. */
     void encrypted(Function<String, Identity> certified) {
         way = new Mechanisms.Way(way.listener(), true);
         try {
@@ -155,7 +160,10 @@ public final class SignIn {
         return isAdmitted;
     }
 
-    /** False where the client is not served, which ends the connection: Kafka's protocol has no answer for that. */
+    /**
+     * Returns whether the client may be served. If not, closes the connection, because the Kafka protocol has no
+     * response for that.
+     */
     public boolean admits() {
         Optional<Failure> refusal = hasFailed ? Optional.of(AFTER_FAILURE) : gatekeeper.refusalOf(identity);
         refusal.ifPresent(this::shutOut);
@@ -163,8 +171,8 @@ public final class SignIn {
     }
 
     /**
-     * An idle client renews its token only before its next request (KIP-368), so an expired one ends only what is under
-     * way.
+     * Closes the connection if its credentials are no longer valid. An expired token counts only during a request,
+     * because an idle client reauthenticates just before its next one (KIP-368).
      */
     void judgeAgain(boolean isServing) {
         if (!identity.isAnonymous()
@@ -217,7 +225,7 @@ public final class SignIn {
             }
             Failure refusal = RefusedException.in(failure);
             if (refusal.code().isRetriable()) {
-                // Clients give up at any answer, and try again after a broken connection.
+                // Clients treat any error response as fatal, but retry after a disconnect.
                 connection.close();
             } else {
                 call.over().thenRun(connection::close);
@@ -227,12 +235,18 @@ public final class SignIn {
         });
     }
 
-    /** After version 0 of the handshake the messages of SASL are frames of their own, without a header. */
+    /**
+     * Returns whether SASL messages arrive as frames without a request header, as they do after version 0 of the
+     * handshake.
+     */
     boolean takesBareMessages() {
         return takesBareMessages;
     }
 
-    /** Some releases of Sarama and franz-go send a Kerberos ticket as such a frame, without any handshake. */
+    /**
+     * Returns whether a raw Kerberos ticket may arrive. Some releases of Sarama and franz-go send one without a
+     * handshake.
+     */
     private boolean mayGetBareTicket() {
         return !hasChosenMechanism && !hasFailed && mechanisms.isOffered(Mechanisms.GSSAPI, way);
     }

@@ -10,8 +10,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells a connection's {@link SignIn} of its certificate, and has it judged again and again. Owned by: its network
- * loop.
+ * Passes a Kafka connection's TLS certificate to its {@link SignIn}, and periodically checks that the client's
+ * credentials are still valid. Owned by: the connection's network loop.
  */
 final class SignInWatch extends ChannelInboundHandlerAdapter {
     private final KafkaConnection connection;

@@ -1,6 +1,9 @@
 package io.lograft.broker.kafka.connection;
 
-/** A connection's bytes are no request that can be answered; the connection ends. */
+/**
+ * Thrown if a Kafka connection sends a malformed or unsupported request, to which no response is possible. The
+ * connection is closed.
+ */
 public final class UnreadableRequestException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -1,5 +1,6 @@
 /**
- * A client's connection: its frames, its sign-in, its quotas, its fetch session and the order of its calls. Handlers
- * see a {@link io.lograft.broker.kafka.connection.Call}, and the connection knows none of them.
+ * The broker's side of a Kafka client connection: framing, authentication, quotas, the fetch session and request
+ * ordering. Handlers see a {@link io.lograft.broker.kafka.connection.Call}, and the connection depends on no specific
+ * handler.
  */
 package io.lograft.broker.kafka.connection;

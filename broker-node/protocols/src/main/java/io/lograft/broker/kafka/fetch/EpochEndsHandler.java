@@ -21,8 +21,8 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetFo
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Tells how far the records of former leaderships reach: consumers ask after a change, to see whether they read what is
- * gone.
+ * Handles Kafka's OffsetForLeaderEpoch request, which returns the end offset of a leader epoch. Consumers send it after
+ * a leader change to detect log truncation.
  */
 public final class EpochEndsHandler implements RequestHandler {
     private final KafkaCluster cluster;

@@ -39,11 +39,14 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * One request for records: answered once there are as many bytes as the client wants at least, something has gone
- * wrong, the client's time is over, or another kind of request waits. Owned by: the loop that it was made for.
+ * Serves one Kafka fetch request. Responds once the client's minimum bytes are available, an error occurs, the maximum
+ * wait has passed, or a request of another type is waiting behind it. Owned by: the loop passed to the constructor.
  */
 final class Fetch {
-    /** Clients from this version on bear empty batches at the end of a log, and Java's needs them to reach the end. */
+    /**
+     * From this version on, clients tolerate empty batches at the end of a log. The Java client needs them to reach the
+     * end.
+     */
     private static final int EMPTY_ENDS = 5;
 
     private static final int LEADERS = 12;
@@ -63,7 +66,7 @@ final class Fetch {
     private final AtomicBoolean isLookQueued = new AtomicBoolean();
     private final Runnable watcher = this::wake;
     private int bytesRead;
-    /** A partition has more records than this answer takes, so waiting would only slow its reader. */
+    /** Whether a partition has more records than fit in this response, so that waiting would only slow the consumer. */
     private boolean isFull;
 
     private boolean hasFailure;
@@ -182,7 +185,10 @@ final class Fetch {
         }
     }
 
-    /** A partition has changed. Any thread; many calls make one look. */
+    /**
+     * Schedules {@link #look} after a partition has changed. May be called from any thread, and repeated calls are
+     * coalesced.
+     */
     private void wake() {
         if (isLookQueued.compareAndSet(false, true)) {
             loop.execute(this::look);
@@ -215,7 +221,10 @@ final class Fetch {
         look();
     }
 
-    /** An answer needs the bounds or the error of each partition, so it waits for these beyond the client's time. */
+    /**
+     * Returns whether every partition has its offsets or its error. The response waits for those even beyond the
+     * client's maximum wait.
+     */
     private boolean areAllJudged() {
         for (Position position : positions) {
             if (!position.cursor.isJudged()) {
@@ -257,8 +266,8 @@ final class Fetch {
     }
 
     /**
-     * After an error for one partition, KafkaJS drops the whole answer and joins its group again. So a refusal that may
-     * last has no error code if the client does the right thing without one.
+     * Reports a partition's error. After any partition error, KafkaJS drops the whole response and rejoins its group.
+     * So an error that may persist is sent without a code if the client behaves correctly without one.
      */
     private void refuse(PartitionData answer, FetchVerdict.Refused refused) {
         if (refused.code() == ErrorCode.REMOTE_STORAGE_UNAVAILABLE) {
@@ -275,8 +284,9 @@ final class Fetch {
     }
 
     /**
-     * The leader, for a client that may have been sent to this broker. KafkaJS, and versions of librdkafka such as 2.0,
-     * stay at a preferred replica for five minutes unless it names another. That may be a former leader in any rack.
+     * Returns the leader as the preferred read replica, for a client that may have been redirected to this broker.
+     * KafkaJS, and versions of librdkafka such as 2.0, stay at a preferred replica for five minutes unless it names
+     * another. That replica may be a former leader in any rack.
      */
     private Optional<BrokerId> wayBack(FetchVerdict.Refused refused) {
         BrokerId self = environment.cluster().self();
@@ -288,8 +298,9 @@ final class Fetch {
     }
 
     /**
-     * Only the first batch of an answer may exceed the client's limits (KIP-74). Without that exception a large batch
-     * would stop its reader for good. It waits only while its user's other answers leave no room for it.
+     * Reads a partition's batches. Only the first batch of a response may exceed the client's limits (KIP-74), or a
+     * large batch would block its consumer forever. That batch waits only while the user's other responses leave no
+     * memory for it.
      */
     private void take(Position position) {
         int allowed = environment.memory().answerBytesMax(lease);
@@ -312,7 +323,7 @@ final class Fetch {
         int bytes = 0;
         for (Position position : positions) {
             if (position.bytes > 0 && timer != null) {
-                // The right may have been revoked while the fetch waited.
+                // The permission may have been revoked while the fetch waited.
                 call.caller()
                         .refusal(Operation.READ, position.id.topic())
                         .ifPresent(why -> fail(position.answer, why.code(), Optional.empty(), -1));

@@ -10,8 +10,9 @@ import io.lograft.broker.service.read.PartitionReader;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Hands out committed records. Fetches are served apart from the network loops, as old records may have to be read from
- * disk. A connection keeps its loop, so such reads delay only the consumers that share it.
+ * Handles Kafka's fetch request, which returns committed records. Fetches run outside the network loops, because old
+ * records may have to be read from disk. A connection stays on one loop, so such reads delay only the consumers that
+ * share it.
  */
 public final class FetchHandler implements RequestHandler {
 
@@ -35,7 +36,7 @@ public final class FetchHandler implements RequestHandler {
             try {
                 new Fetch(environment, call, loop).begin();
             } catch (RuntimeException failed) {
-                // Nothing that a client asks for ends the loop, which others share.
+                // A bad request must not stop the loop, which other clients share.
                 call.connection().fail(failed);
             }
         });

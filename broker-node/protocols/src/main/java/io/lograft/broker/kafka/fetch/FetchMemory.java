@@ -4,13 +4,15 @@ import io.lograft.broker.budget.Pool;
 import io.lograft.broker.budget.Tenant;
 
 /**
- * Bounds the records that all fetches have read and not yet sent. A consumer may leave an answer unread for minutes, so
- * a user's answers shrink as their share fills, and their other consumers go on. Beyond the share they get no records,
- * and other users go on. Safe for use by several threads.
+ * Limits the memory of the records that Kafka fetches have read but not yet sent.
+ *
+ * <p>A consumer may leave a response unread for minutes. So a user's responses shrink as its share fills, which keeps
+ * its other consumers going. A user that has exhausted its share gets no records, while other users continue.
+ * Thread-safe.
  */
 public final class FetchMemory {
     private static final int ANSWER_BYTES_MAX = 8 << 20;
-    /** A socket takes so much at once, whether its consumer reads or not. */
+    /** A socket buffer accepts this much even if the consumer does not read. */
     private static final int ANSWER_BYTES_MIN = 16 << 10;
 
     private static final int SHARES = 8;
@@ -21,21 +23,21 @@ public final class FetchMemory {
         pool = new Pool(bytesMax);
     }
 
-    /** Counts the records of one answer. The caller closes it. */
+    /** Opens a lease for the records of one response. The caller closes it. */
     public Pool.Lease lease(Tenant user) {
         return pool.lease(user);
     }
 
     /**
-     * How large an answer may get now; 0 while the user's share is used up. Answers have the smallest size once the
-     * user holds half of the memory, or only an eighth of it is free.
+     * Returns the current size limit of a response, or 0 if the user's share is exhausted. It falls to the minimum once
+     * the user holds half of the memory, or only an eighth is free.
      */
     public int answerBytesMax(Pool.Lease lease) {
         long ample = Math.min(pool.size() / 2 - lease.heldByTenant(), pool.size() / 8 * 7 - pool.held());
         return (int) Math.min(lease.room(), Math.clamp(ample / SHARES, ANSWER_BYTES_MIN, ANSWER_BYTES_MAX));
     }
 
-    /** How large the first batch of an answer may be. A user who holds nothing can read a batch of any size. */
+    /** Returns the size limit of a response's first batch. There is none for a user that holds no memory. */
     public int firstBatchBytesMax(Pool.Lease lease) {
         return lease.heldByTenant() == 0 ? Integer.MAX_VALUE : Math.clamp(lease.room(), 0, Integer.MAX_VALUE);
     }

@@ -21,7 +21,10 @@ import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartit
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Tells where partitions begin and end, and which offset belongs to a time. */
+/**
+ * Handles Kafka's ListOffsets request, which returns a partition's earliest or latest offset, or the offset for a
+ * timestamp.
+ */
 public final class OffsetsHandler implements RequestHandler {
     private static final long LATEST = -1;
     private static final long EARLIEST = -2;
@@ -32,7 +35,7 @@ public final class OffsetsHandler implements RequestHandler {
 
     private static final long FIRST_NOT_TIERED = -6;
 
-    /** The first version whose answers have the epoch of the offset. */
+    /** The first version whose response has the offset's leader epoch. */
     private static final int LEADER_EPOCHS = 4;
 
     private final KafkaCluster cluster;

@@ -1,2 +1,2 @@
-/** The requests that read records and look up offsets. */
+/** Handlers for the Kafka requests that fetch records and look up offsets. */
 package io.lograft.broker.kafka.fetch;

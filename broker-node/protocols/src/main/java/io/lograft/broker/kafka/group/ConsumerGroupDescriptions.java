@@ -28,8 +28,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Describes groups whose partitions the coordinator assigns. Of others it knows nothing: clients ask for these another
- * way.
+ * Handles Kafka's ConsumerGroupDescribe request (KIP-848). Groups of other kinds are reported as not found, and clients
+ * describe them with another request.
  */
 public final class ConsumerGroupDescriptions implements RequestHandler {
     private static final byte CLASSIC_MEMBER = 0;

@@ -32,7 +32,7 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData.Assign
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData.TopicPartitions;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Serves members of groups whose partitions the coordinator assigns. */
+/** Handles Kafka's ConsumerGroupHeartbeat request, for groups whose partitions the coordinator assigns (KIP-848). */
 public final class ConsumerHeartbeatHandler implements RequestHandler {
     private final KafkaCluster cluster;
     private final GroupCoordination groups;

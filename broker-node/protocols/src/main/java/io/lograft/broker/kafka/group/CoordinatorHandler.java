@@ -18,7 +18,7 @@ import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Tells which broker coordinates a group or a transactional id. */
+/** Handles Kafka's FindCoordinator request for groups and transactional ids. */
 public final class CoordinatorHandler implements RequestHandler {
     private final KafkaCluster cluster;
     private final GroupCoordination groups;

@@ -25,9 +25,11 @@ import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Lists, describes and deletes the groups that are coordinated here. */
+/** Handles Kafka's ListGroups, DescribeGroups and DeleteGroups requests for the groups that this broker coordinates. */
 public final class GroupAdminHandlers {
-    /** The first version whose descriptions can refuse a group that there is not; before, such a group is dead. */
+    /**
+     * The first version of DescribeGroups that returns an error for an unknown group. Earlier ones report it as Dead.
+     */
     private static final int KNOWS_UNKNOWN_GROUPS = 6;
 
     private final GroupCoordination groups;
@@ -62,7 +64,7 @@ public final class GroupAdminHandlers {
         });
     }
 
-    /** Kafka calls a group without members of any protocol a classic one. */
+    /** Presents a group that has only committed offsets as a classic group, as Kafka does. */
     static GroupOverview asKafkaKnows(GroupOverview group) {
         return group.hasOnlyOffsets()
                 ? new GroupOverview(group.groupId(), GroupKind.CLASSIC, group.state(), "", 0, "", List.of())

@@ -40,7 +40,7 @@ import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchRespon
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Keeps how far groups got. */
+/** Handles Kafka's OffsetCommit and OffsetFetch requests. */
 public final class GroupOffsetHandlers {
 
     /** The first version of both requests that has ids of topics instead of names. */
@@ -120,7 +120,7 @@ public final class GroupOffsetHandlers {
         call.answerWith(Call.all(found, all -> new OffsetFetchResponseData().setGroups(all)));
     }
 
-    /** The partitions are null if all are asked for. */
+    /** Fetches a group's offsets from the coordinator. Null partitions mean all. */
     private CompletableFuture<GroupReply> ask(Call call, String groupId, Stream<PartitionId> partitions) {
         if (call.<OffsetFetchRequestData>request().requireStable()) {
             Set<PartitionId> named = partitions == null ? Set.of() : partitions.collect(Collectors.toSet());
@@ -227,7 +227,7 @@ public final class GroupOffsetHandlers {
                 .setErrorCode(code == 0 ? offset.error().code() : code);
     }
 
-    /** What an answer has about one partition. */
+    /** One partition's entry in an OffsetFetch response. */
     private record ShownOffset(long offset, int leaderEpoch, String metadata, Errors error) {
         static ShownOffset none(Errors error) {
             return new ShownOffset(-1, -1, "", error);
@@ -255,7 +255,7 @@ public final class GroupOffsetHandlers {
                 .orElse(ShownOffset.none(Errors.NONE));
     }
 
-    /** A topic as an answer names it. */
+    /** The name and id of a topic in a response. */
     private record Topic(String name, io.lograft.model.TopicId id) implements Comparable<Topic> {
         @Override
         public int compareTo(Topic other) {
@@ -263,7 +263,7 @@ public final class GroupOffsetHandlers {
         }
     }
 
-    /** Offsets of topics that there are, in the order of their names. */
+    /** Groups the offsets by topic, sorted by name, and omits topics that no longer exist. */
     private SortedMap<Topic, SortedMap<Integer, ShownOffset>> byTopic(SortedMap<PartitionId, ShownOffset> offsets) {
         SortedMap<Topic, SortedMap<Integer, ShownOffset>> topics = new TreeMap<>();
         offsets.forEach((partition, offset) -> cluster.image()

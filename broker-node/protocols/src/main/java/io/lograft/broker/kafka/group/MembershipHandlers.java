@@ -23,12 +23,12 @@ import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Lets clients join groups, and leave them, by the protocol in which a member assigns. */
+/** Handles the requests of Kafka's classic group protocol: JoinGroup, SyncGroup, Heartbeat and LeaveGroup. */
 public final class MembershipHandlers {
-    /** The first version that names several members. */
+    /** The first version of LeaveGroup that lists several members. */
     private static final int LEAVES_SEVERAL = 3;
 
-    /** The first version whose clients take an id before they join. */
+    /** The first version of JoinGroup in which a new member must obtain its id first. */
     private static final int ASKS_FOR_ID = 4;
 
     private final GroupCoordination groups;
@@ -56,7 +56,7 @@ public final class MembershipHandlers {
             return;
         }
         boolean isPromised = promised.redeem(request.memberId());
-        // The first version knows one time-out for both.
+        // The first version has one timeout for both the session and the rebalance.
         int rebalanceMs = request.rebalanceTimeoutMs() < 0 ? request.sessionTimeoutMs() : request.rebalanceTimeoutMs();
         GroupRequest.Join join = new GroupRequest.Join(
                 request.groupId(),
@@ -151,7 +151,10 @@ public final class MembershipHandlers {
         call.answerWith(Call.all(left, MembershipHandlers::left));
     }
 
-    /** Clients look for another coordinator only where the answer as a whole tells them to. */
+    /**
+     * Builds the response. NOT_COORDINATOR goes to the top level, because only there does it make clients rediscover
+     * the coordinator.
+     */
     private static LeaveGroupResponseData left(List<LeaveGroupResponseData.MemberResponse> members) {
         for (LeaveGroupResponseData.MemberResponse member : members) {
             Errors error = Errors.forCode(member.errorCode());

@@ -21,7 +21,10 @@ import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResp
 import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Forgets how far a group got in single partitions, so that topics which it reads no more show no lag. */
+/**
+ * Handles Kafka's OffsetDelete request, which removes a group's committed offsets so that topics it no longer reads
+ * show no lag.
+ */
 public final class OffsetDeletionHandler implements RequestHandler {
     private final KafkaCluster cluster;
     private final GroupCoordination groups;

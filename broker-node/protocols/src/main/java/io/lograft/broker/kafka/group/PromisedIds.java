@@ -5,11 +5,13 @@ import java.util.SequencedSet;
 import java.util.UUID;
 
 /**
- * Member ids that clients were told before their first join. A consumer that closes while its join waits can leave only
- * if it has an id; without one it would hold partitions until its session ends. Safe for use by several threads.
+ * Tracks the group member ids that were issued with MEMBER_ID_REQUIRED and have not joined yet (KIP-394).
+ *
+ * <p>A consumer that closes while its join is waiting can leave only if it has an id. Without one it would hold
+ * partitions until its session expires. Thread-safe.
  */
 final class PromisedIds {
-    /** A client comes back at once. One whose id was forgotten is an unknown member, and asks for another. */
+    /** Clients rejoin at once. A client whose id was evicted is an unknown member, and requests a new id. */
     private static final int IDS_MAX = 10_000;
 
     private static final int CLIENT_CODE_POINTS_MAX = 100;
@@ -26,7 +28,7 @@ final class PromisedIds {
         return id;
     }
 
-    /** True, once, for an id that was promised. */
+    /** Removes the id, and returns whether it was pending. */
     synchronized boolean redeem(String memberId) {
         return open.remove(memberId);
     }

@@ -1,2 +1,2 @@
-/** The requests of consumer groups: their coordinators, members and committed offsets. */
+/** Handlers for Kafka's consumer group requests: coordinator lookup, membership and committed offsets. */
 package io.lograft.broker.kafka.group;

@@ -9,11 +9,12 @@ import java.util.List;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 
 /**
- * The ACLs and users of a Lograft, as the mirror of another one reads them. Kafka's protocol has no request for password
- * hashes or roles, so they are the settings of a resource type that Kafka does not have. Pure.
+ * Encodes and decodes a Lograft cluster's ACLs and users, so that another cluster's mirror can read them. The Kafka
+ * protocol has no request for password hashes or roles, so they are sent as the configs of a custom resource type.
+ * Pure.
  */
 public final class AccessExport {
-    /** Kafka's types are powers of two. */
+    /** Cannot collide with Kafka's resource types, which are powers of two. */
     public static final byte RESOURCE_TYPE = 'L';
 
     private AccessExport() {}

@@ -18,14 +18,14 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The cluster as Kafka clients see it: brokers at the addresses of the listener that the client came by, topics by name
- * or by id. Safe for use by several threads.
+ * The cluster metadata as Kafka clients see it. Resolves brokers to the addresses of the client's listener, and topics
+ * by name or id. Thread-safe.
  *
- * @param listeners the addresses of a broker's listeners for Kafka's protocol
+ * @param listeners gives the addresses of a broker's Kafka listeners
  */
 public record KafkaCluster(ClusterState state, Function<BrokerImage, List<BrokerAddress>> listeners) {
 
-    /** No topic has so many partitions. */
+    /** A partition index that no topic has. */
     private static final int NOBODYS = Integer.MAX_VALUE;
 
     public ClusterImage image() {
@@ -78,13 +78,13 @@ public record KafkaCluster(ClusterState state, Function<BrokerImage, List<Broker
         return new Uuid(id.high(), id.low());
     }
 
-    /** Null for none, as the protocol has it. */
+    /** Returns the broker's rack, or null if it has none, as the protocol expects. */
     public String rack(BrokerId broker) {
         String rack = image().rack(broker);
         return rack.isEmpty() ? null : rack;
     }
 
-    /** The entries about access that are of one kind. */
+    /** Returns the access entries of one type, such as ACLs or quotas. */
     public <E extends AccessEntry> Stream<E> access(Class<E> kind) {
         return image().access().values().stream().filter(kind::isInstance).map(kind::cast);
     }

@@ -46,12 +46,14 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The one table of the error codes that Kafka's clients get. A client decides by the request and the code whether it
- * retries or fails, so a code is chosen by what clients do about it in that request, not by its name. {@link #RULES}
- * has the cases that depend on the request; all others have the code of the same meaning.
+ * Maps Lograft's error codes to Kafka's.
+ *
+ * <p>A client decides from the request type and the code whether to retry or fail. So each code is chosen for how
+ * clients react to it in that request, not for its name. {@link #RULES} has the cases that depend on the request. All
+ * others map to the code with the same meaning.
  */
 public final class KafkaErrors {
-    /** Trouble that passes by itself, and that any request can meet. */
+    /** Transient failures that can affect any request. */
     static final Set<ErrorCode> TRANSIENT = EnumSet.of(
             ErrorCode.BUSY,
             ErrorCode.REQUEST_TIMED_OUT,
@@ -95,15 +97,15 @@ public final class KafkaErrors {
     /** The first versions whose clients can be told to abort, where INVALID_TXN_STATE would end the producer. */
     private static final Map<ApiKeys, Integer> KNOW_ABORTABLE = Map.of(PRODUCE, 11, TXN_OFFSET_COMMIT, 4);
 
-    /** The first rule that fits counts. */
+    /** The first matching rule applies. */
     private static final List<Rule> RULES = List.of(
-            // By this code producers know that nothing was appended, and send again. An unknown producer is
-            // accepted then; by its own code many of them give up.
+            // This code makes producers retry, knowing that nothing was appended. An unknown producer is then accepted;
+            // with its exact code, many would give up.
             rule(PRODUCE, Errors.NOT_ENOUGH_REPLICAS, ErrorCode.BUSY, ErrorCode.UNKNOWN_PRODUCER),
             // The leader could not ask the transaction's coordinator. Producers do not expect a code about that here.
             rule(PRODUCE, Errors.NOT_ENOUGH_REPLICAS, ErrorCode.COORDINATOR_NOT_AVAILABLE),
             rule(PRODUCE, Errors.INVALID_RECORD, ErrorCode.INVALID_REQUEST),
-            // Consumers throw every code at the application that they do not expect of a fetch.
+            // Consumers throw any unexpected fetch error to the application.
             new Rule(
                     Set.of(FETCH),
                     Errors.NOT_LEADER_OR_FOLLOWER,
@@ -133,7 +135,7 @@ public final class KafkaErrors {
                     OFFSET_LOOKUPS,
                     Errors.LEADER_NOT_AVAILABLE,
                     transientOr(ErrorCode.OFFSET_NOT_AVAILABLE, ErrorCode.STORAGE_ERROR, ErrorCode.DISK_FULL)),
-            // After the other codes about a coordinator, Java's producer looks for one of transactions.
+            // The other coordinator errors make the Java producer look for a transaction coordinator.
             new Rule(
                     Set.of(INIT_PRODUCER_ID, LIST_GROUPS, LIST_TRANSACTIONS),
                     Errors.COORDINATOR_LOAD_IN_PROGRESS,
@@ -181,7 +183,7 @@ public final class KafkaErrors {
                     ErrorCode.INVALID_TOPIC_NAME),
             // To Kafka's clients, a commit from outside a group with members is that of an unknown member.
             rule(OFFSET_COMMIT, Errors.UNKNOWN_MEMBER_ID, ErrorCode.GROUP_NOT_EMPTY),
-            // Producers abort after this code, and end after that of the same meaning.
+            // Producers abort the transaction after this code, but fail fatally after the exact equivalent.
             rule(
                     TXN_OFFSET_COMMIT,
                     Errors.ILLEGAL_GENERATION,
@@ -241,7 +243,7 @@ public final class KafkaErrors {
         return of(request, cause).code();
     }
 
-    /** For a request whose newer versions name topics by their ids. */
+    /** Returns Kafka's code, which is UNKNOWN_TOPIC_ID for an unknown topic that was requested by id. */
     public static short code(ApiKeys request, ErrorCode cause, boolean isById) {
         return isById && cause == ErrorCode.UNKNOWN_TOPIC ? Errors.UNKNOWN_TOPIC_ID.code() : code(request, cause);
     }

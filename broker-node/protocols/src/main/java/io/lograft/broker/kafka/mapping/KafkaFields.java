@@ -6,7 +6,7 @@ import java.util.Map;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** What the fields of Kafka's messages mean, as far as several kinds of handler have to know. */
+/** Field values and version thresholds of the Kafka protocol that several handlers need, with a few conversions. */
 public final class KafkaFields {
     /** The resource type of a topic's settings. */
     public static final byte TOPIC_CONFIG = 2;
@@ -34,12 +34,15 @@ public final class KafkaFields {
 
     private KafkaFields() {}
 
-    /** For a field that may be null. */
+    /** Converts a null string field to an empty string. */
     public static String orEmpty(String text) {
         return text == null ? "" : text;
     }
 
-    /** For Produce, TxnOffsetCommit and EndTxn. One transactional id may use both flows, even in one transaction. */
+    /**
+     * Returns the transaction flow for a version of Produce, TxnOffsetCommit or EndTxn. One transactional id may use
+     * both flows, even in one transaction.
+     */
     public static TransactionFlow flow(ApiKeys request, short version) {
         return version >= FLOW_V2.get(request) ? TransactionFlow.V2 : TransactionFlow.CLASSIC;
     }

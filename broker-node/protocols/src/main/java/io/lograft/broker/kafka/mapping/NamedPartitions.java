@@ -14,11 +14,11 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Finds the partitions whose leader a request is meant for. */
+/** Extracts the partitions from a Kafka request that must be served by their leader. */
 public final class NamedPartitions {
     private NamedPartitions() {}
 
-    /** Empty for a request that any broker or a coordinator answers. */
+    /** Returns the request's partitions, or none if any broker or a coordinator serves it. */
     public static List<PartitionId> of(ApiMessage request, KafkaCluster cluster) {
         List<PartitionId> named = new ArrayList<>();
         ObjIntConsumer<String> byName = (topic, index) -> named.add(cluster.partition(topic, Uuid.ZERO_UUID, index));

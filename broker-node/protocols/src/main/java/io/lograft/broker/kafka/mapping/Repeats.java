@@ -6,7 +6,10 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Finds what a request names more than once. Kafka refuses such a change, as its outcome would depend on the order. */
+/**
+ * Finds the keys, such as topic names, that occur more than once in a request. Kafka rejects such changes, because
+ * their result would depend on the order.
+ */
 public final class Repeats {
     private Repeats() {}
 

@@ -1,2 +1,2 @@
-/** The cluster and its errors in Kafka's terms, for all handlers. */
+/** Maps the cluster metadata and error codes to Kafka's terms, for all Kafka request handlers. */
 package io.lograft.broker.kafka.mapping;

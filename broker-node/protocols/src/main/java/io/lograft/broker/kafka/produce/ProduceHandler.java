@@ -38,10 +38,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/** Takes records into the partitions that are led here. */
+/** Handles Kafka's Produce request, which appends record batches to the partitions that this broker leads. */
 public final class ProduceHandler implements RequestHandler {
     private static final int ACKS_ALL = -1;
-    /** The first version whose answers name the new leader. */
+    /** The first version whose response names the new leader. */
     private static final int LEADER_HINTS = 10;
 
     private static final int TOPIC_IDS = 13;
@@ -108,7 +108,8 @@ public final class ProduceHandler implements RequestHandler {
     }
 
     /**
-     * The log keeps a batch in memory for a while and counts only its size, so a small one must not keep a large frame.
+     * Copies a batch that is less than half of its frame. The log caches batches and counts only their size, so a small
+     * one must not retain a large frame.
      */
     public static ByteBuffer forTheLog(ByteBuffer batch, int frameBytes) {
         return batch.remaining() >= frameBytes / 2
@@ -124,7 +125,10 @@ public final class ProduceHandler implements RequestHandler {
                         : Optional.empty());
     }
 
-    /** The batch is not checked yet. One that is transactional without an id is refused later, as invalid. */
+    /**
+     * Authorizes the producer of a batch that is not validated yet. A transactional batch without an id is rejected
+     * later as invalid.
+     */
     private static Optional<Failure> refusalOfProducer(Caller caller, String transactionalId, ByteBuffer batch) {
         boolean isTransactional = !transactionalId.isEmpty()
                 && batch.remaining() >= BatchHeader.SIZE_BYTES
@@ -143,7 +147,7 @@ public final class ProduceHandler implements RequestHandler {
         };
     }
 
-    /** Collects what became of the batches of one request. */
+    /** Collects the results of one request's batches, and responds when all are complete. */
     private final class Answers {
         private final Call call;
         private final boolean isAnswered;
@@ -182,7 +186,7 @@ public final class ProduceHandler implements RequestHandler {
             if (isAnswered) {
                 call.answer(response);
             } else if (partitions.stream().anyMatch(partition -> partition.errorCode() != 0)) {
-                // The only way to tell a client that waits for no answers.
+                // Disconnecting is the only way to notify a client that expects no responses.
                 call.connection().end("records sent with acks=0 were refused");
             } else {
                 call.end();

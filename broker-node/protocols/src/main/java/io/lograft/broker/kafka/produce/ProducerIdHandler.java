@@ -11,8 +11,8 @@ import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Gives idempotent producers their ids. A client that raised its epoch by itself, after a gap, is none the wiser here.
- * A transactional producer gets its id from its coordinator.
+ * Handles Kafka's InitProducerId request. An idempotent producer always gets a new id with epoch 0, even if it has
+ * bumped its epoch locally after a sequence gap. A transactional producer gets its id from its coordinator.
  */
 public final class ProducerIdHandler implements RequestHandler {
     private final ProducerIds ids;

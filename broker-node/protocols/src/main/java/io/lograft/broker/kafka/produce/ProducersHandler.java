@@ -22,7 +22,7 @@ import org.apache.kafka.common.message.DescribeProducersResponseData.TopicRespon
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Describes the idempotent and transactional producers that this broker's replicas remember, whether they lead or follow. */
+/** Handles Kafka's DescribeProducers request from the producer state of this broker's leader and follower replicas. */
 public final class ProducersHandler implements RequestHandler {
     private final KafkaCluster cluster;
     private final LocalReplicas replicas;

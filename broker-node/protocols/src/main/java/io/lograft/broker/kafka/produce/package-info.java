@@ -1,2 +1,2 @@
-/** The requests that write records, and those about idempotent producers. */
+/** Handlers for the Kafka requests that produce records, and that initialize or describe idempotent producers. */
 package io.lograft.broker.kafka.produce;

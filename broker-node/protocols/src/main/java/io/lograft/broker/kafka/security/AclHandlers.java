@@ -39,9 +39,9 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** DescribeAcls, CreateAcls and DeleteAcls. Kafka's library matches the filters. */
+/** Handles Kafka's DescribeAcls, CreateAcls and DeleteAcls requests. Kafka's library matches the filters. */
 public record AclHandlers(KafkaCluster cluster, AccessChanges changes) {
-    /** Each filter is held against every rule. */
+    /** Limited because each filter is matched against every ACL. */
     private static final int FILTERS_MAX = 1_000;
 
     public void describe(Call call) {
@@ -129,7 +129,7 @@ public record AclHandlers(KafkaCluster cluster, AccessChanges changes) {
                         rule.isDeny() ? AclPermissionType.DENY : AclPermissionType.ALLOW));
     }
 
-    /** Throws IllegalArgumentException for an ACL that has no form here. */
+    /** Converts a Kafka ACL. Throws IllegalArgumentException if Lograft cannot represent it. */
     public static AccessRule rule(AclBinding binding) {
         if (binding.isUnknown()) {
             throw new IllegalArgumentException("a part of " + binding + " is unknown");

@@ -32,8 +32,8 @@ import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Adds to the descriptions of the cluster, of topics and of groups what the caller may do with them (KIP-430). User
- * interfaces offer their actions by it. Like lists, this writes no audit lines.
+ * Adds the caller's authorized operations to Kafka's descriptions of the cluster, topics and groups (KIP-430). User
+ * interfaces use them to decide which actions to offer. Like listings, these checks are not audited.
  */
 public final class AuthorizedOperations {
     private static final List<AclOperation> OF_CLUSTER =
@@ -44,7 +44,7 @@ public final class AuthorizedOperations {
 
     private AuthorizedOperations() {}
 
-    /** To be called before the call is served. */
+    /** Arranges for the operations to be added to the response, if requested. Call before the request is served. */
     public static void addIfAsked(Call call) {
         Caller caller = call.caller();
         switch (call.<ApiMessage>request()) {
@@ -53,7 +53,7 @@ public final class AuthorizedOperations {
             when request.includeClusterAuthorizedOperations() ->
                 call.amend((DescribeClusterResponseData answer) ->
                         answer.setClusterAuthorizedOperations(ofCluster(caller)));
-            // This request has no field to ask by.
+            // This request has no flag for it, so the operations are always included.
             case DescribeTopicPartitionsRequestData request ->
                 call.amend((DescribeTopicPartitionsResponseData answer) -> answer.topics().stream()
                         .filter(topic -> topic.errorCode() == 0)

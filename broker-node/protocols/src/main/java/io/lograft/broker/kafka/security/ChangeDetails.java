@@ -7,9 +7,12 @@ import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 
-/** Describes changes of settings in the audit log. The requests' own texts would show secrets. Pure. */
+/**
+ * Formats the config changes in Kafka admin requests for the audit log. The requests' own string forms would reveal
+ * secrets. Pure.
+ */
 final class ChangeDetails {
-    /** By their numbers in IncrementalAlterConfigs. */
+    /** The operation names, indexed by their codes in IncrementalAlterConfigs. */
     private static final List<String> OPERATIONS = List.of("set", "delete", "append", "subtract");
 
     private ChangeDetails() {}

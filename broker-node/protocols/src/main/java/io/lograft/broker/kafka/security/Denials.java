@@ -16,18 +16,21 @@ import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.AbstractRequest;
 
-/** Answers that say no, in the shape that Kafka's library gives each kind of request. */
+/**
+ * Builds the error responses for denied Kafka requests, or for their denied items. Kafka's library provides the layout
+ * for each request type.
+ */
 public final class Denials {
     private Denials() {}
 
-    /** The request as the class of Kafka's library that can check and refuse it. */
+    /** Converts the request to the class of Kafka's library that can validate it and build its error response. */
     static AbstractRequest parsed(Call call, ApiMessage request) {
         return AbstractRequest.parseRequest(
                         call.api(), call.version(), MessageUtil.toByteBufferAccessor(request, call.version()))
                 .request;
     }
 
-    /** For all that the request asks. */
+    /** Returns a response that fails every item of the request. */
     public static ApiMessage of(Call call, ApiMessage request, Failure why) {
         Errors error = why.code() == ErrorCode.UNKNOWN_TOPIC
                 ? Errors.UNKNOWN_TOPIC_ID
@@ -42,7 +45,7 @@ public final class Denials {
         return denial;
     }
 
-    /** Takes the items that are refused out of a call's request, and adds their denials to its answer. */
+    /** Removes the denied items from the request, and adds their errors to its response. */
     @SuppressWarnings("unchecked") // A copy has the class of its original, and an answer that of its request.
     static <Q extends ApiMessage, I, R extends ApiMessage, O extends Message> void each(
             Call call,

@@ -7,9 +7,10 @@ import org.apache.kafka.common.security.kerberos.KerberosName;
 import org.apache.kafka.common.security.kerberos.KerberosShortNamer;
 
 /**
- * Applies {@code sasl.kerberos.principal.to.local.rules} by Kafka's own library, so that imported ACLs name the same users.
+ * Maps Kerberos principals to user names by {@code sasl.kerberos.principal.to.local.rules}. Uses Kafka's library, so
+ * that imported ACLs name the same users.
  *
- * @param rules in their order
+ * @param rules the rules, in the order in which they are tried
  */
 public record KerberosRules(List<String> rules) implements TicketNames {
     /** Throws IllegalArgumentException for a malformed rule. */

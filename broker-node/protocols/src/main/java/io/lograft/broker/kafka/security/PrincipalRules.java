@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.security.cert.CertificateException;
 import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 
-/** Applies {@code ssl.principal.mapping.rules} by Kafka's own library, so that rules mean what they mean there. */
+/**
+ * Maps certificate subjects to user names by {@code ssl.principal.mapping.rules}. Uses Kafka's library, so that the
+ * rules mean the same as in Kafka.
+ */
 public final class PrincipalRules implements SubjectNames {
     private final SslPrincipalMapper mapper;
 

@@ -27,7 +27,8 @@ import org.apache.kafka.common.requests.DescribeClientQuotasRequest;
 import org.apache.kafka.common.requests.DescribeClientQuotasResponse;
 
 /**
- * DescribeClientQuotas and AlterClientQuotas, for users and client ids. In these messages a name of null means each.
+ * Handles Kafka's DescribeClientQuotas and AlterClientQuotas requests, for users and client ids. In these messages a
+ * null name means the default entity.
  */
 public record QuotaHandlers(KafkaCluster cluster, AccessChanges changes) {
     public void describe(Call call) {

@@ -90,15 +90,17 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The rule of every Kafka request, applied to one call; {@code docs/operations/security.md} has the same for people. A
- * request without one is refused.
+ * Checks the ACLs that one Kafka request needs, as documented in {@code docs/operations/security.md}. A request type
+ * without a rule is denied.
  */
 public record RequestRules(Call call) {
-    /** Takes refused items out of the request; throws {@link RefusedException} where all of it is refused. */
+    /**
+     * Removes the denied items from the request. Throws {@link RefusedException} if the request as a whole is denied.
+     */
     public void apply() {
         switch (call.api()) {
             case DESCRIBE_CLUSTER -> {}
-            // Their handlers judge each topic as they resolve it: in a session, in a page, or before it is made.
+            // Their handlers authorize each topic as they resolve it: in a session, in a page, or before creating it.
             case PRODUCE, FETCH, METADATA, DESCRIBE_TOPIC_PARTITIONS -> {}
             case DESCRIBE_QUORUM,
                     DESCRIBE_LOG_DIRS,
@@ -184,7 +186,7 @@ public record RequestRules(Call call) {
                     demand(WRITE, Resource.transactionalId(init.transactionalId()));
                 }
             }
-            // The handler judges the topics, because it adds all or none, and refuses the versions of brokers.
+            // The handler authorizes the topics, because it adds all or none. It also rejects the broker-only versions.
             case AddPartitionsToTxnRequestData add -> {
                 if (call.version() < KafkaFields.ADDS_OF_BROKERS) {
                     demand(WRITE, Resource.transactionalId(add.v3AndBelowTransactionalId()));
@@ -232,10 +234,10 @@ public record RequestRules(Call call) {
                         Resource.group(call.<LeaveGroupRequestData>request().groupId()));
             case CONSUMER_GROUP_HEARTBEAT -> consumerHeartbeat();
             case SHARE_GROUP_HEARTBEAT -> shareHeartbeat();
-            // Their handler judges the group and each topic of the session, and releases the records of a denied
+            // Their handler authorizes the group and each topic of the session, and releases the records of a denied
             // member.
             case SHARE_FETCH, SHARE_ACKNOWLEDGE -> {}
-            // The handlers of these four judge the topics.
+            // The handlers of these four authorize the topics.
             case SHARE_GROUP_DESCRIBE ->
                 Denials.each(
                         call,
@@ -297,7 +299,7 @@ public record RequestRules(Call call) {
                         topic.setConfigs(List.of()).setTopicConfigErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())));
     }
 
-    /** A version has one of the two lists. */
+    /** Authorizes both topic lists, of which each request version uses one. */
     private void deleteTopics() {
         Denials.each(
                 call,
@@ -315,7 +317,7 @@ public record RequestRules(Call call) {
         FindCoordinatorRequestData request = call.request();
         boolean isForGroups = request.keyType() == KafkaFields.GROUP_KEY;
         if (!isForGroups && request.keyType() != KafkaFields.TRANSACTION_KEY) {
-            // Nothing else has a coordinator, as the handler says.
+            // The handler rejects other key types.
             return;
         }
         Resource.Type type = isForGroups ? Resource.Type.GROUP : Resource.Type.TRANSACTIONAL_ID;
@@ -339,7 +341,7 @@ public record RequestRules(Call call) {
         demandToJoin(request.groupId(), request.subscribedTopicNames());
     }
 
-    /** The topics are null if they are the same as before. */
+    /** Requires the permissions to join a group. The topics are null if the subscription is unchanged. */
     private void demandToJoin(String group, List<String> topics) {
         demand(READ, Resource.group(group));
         if (topics != null) {
@@ -362,7 +364,7 @@ public record RequestRules(Call call) {
         request.topics().forEach(topic -> demand(READ, Resource.topic(topic.name())));
     }
 
-    /** Topics that are named are denied, and the others left out. */
+    /** Authorizes OffsetFetch. A forbidden topic gets an error if the request names it, and is omitted otherwise. */
     private void fetchOffsets() {
         OffsetFetchRequestData request = call.request();
         if (call.version() < KafkaFields.SEVERAL_GROUPS) {
@@ -457,7 +459,10 @@ public record RequestRules(Call call) {
         return call.caller().refusal(operation, Resource.topic(name));
     }
 
-    /** For the topic that {@link KafkaCluster#topic} finds: by its name, if the request has one. */
+    /**
+     * Authorizes the topic that {@link KafkaCluster#topic} resolves: by name if the request has one, and otherwise by
+     * id.
+     */
     public static Optional<Failure> ofTopic(Caller caller, Operation operation, String name, Uuid id) {
         return name != null && !name.isEmpty()
                 ? caller.refusal(operation, Resource.topic(name))

@@ -29,7 +29,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * DescribeUserScramCredentials and AlterUserScramCredentials. The changes of one user are made together or not at all.
+ * Handles Kafka's DescribeUserScramCredentials and AlterUserScramCredentials requests. The changes for one user are
+ * atomic.
  */
 public record ScramHandlers(KafkaCluster cluster, AccessChanges changes) {
     /** Kafka numbers them from 1. */

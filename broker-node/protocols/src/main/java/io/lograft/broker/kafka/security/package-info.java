@@ -1,2 +1,2 @@
-/** Which ACLs each request needs, and the requests that manage ACLs, SCRAM credentials and quotas. */
+/** Authorization of Kafka requests, and the handlers that manage ACLs, SCRAM credentials and quotas. */
 package io.lograft.broker.kafka.security;

@@ -11,7 +11,10 @@ import java.util.Optional;
  * @param types one for the whole range, or one for each offset
  */
 record AcknowledgedRange(long first, long last, List<Byte> types) {
-    /** By Kafka's number. The first is a gap: the client found no record at an offset that it was given. */
+    /**
+     * Indexed by Kafka's acknowledge type. The first is a gap: the client found no record at an offset that it
+     * acquired.
+     */
     private static final List<Settlement.Kind> KINDS = List.of(
             Settlement.Kind.ACCEPT,
             Settlement.Kind.ACCEPT,
@@ -19,7 +22,9 @@ record AcknowledgedRange(long first, long last, List<Byte> types) {
             Settlement.Kind.REJECT,
             Settlement.Kind.RENEW);
 
-    /** What is wrong with the ranges of one partition, if anything. Only a request that says so may renew. */
+    /**
+     * Returns why the ranges of one partition are invalid, if they are. Only a request flagged as a renewal may renew.
+     */
     static Optional<String> mistake(List<AcknowledgedRange> ranges, boolean isRenewal) {
         long before = -1;
         for (AcknowledgedRange range : ranges) {
@@ -43,7 +48,10 @@ record AcknowledgedRange(long first, long last, List<Byte> types) {
         return "the offsets " + first + " to " + last;
     }
 
-    /** One for each run of a type. The ranges must have no {@link #mistake}. */
+    /**
+     * Returns one settlement for each range of consecutive offsets with the same type. The ranges must have no
+     * {@link #mistake}.
+     */
     static List<Settlement> settlements(List<AcknowledgedRange> ranges) {
         List<Settlement> settlements = new ArrayList<>();
         for (AcknowledgedRange range : ranges) {

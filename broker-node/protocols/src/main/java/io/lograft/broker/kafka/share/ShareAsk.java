@@ -16,9 +16,10 @@ import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 
 /**
- * What ShareFetch and ShareAcknowledge have in common. Kafka generates separate classes for the two.
+ * The fields that Kafka's ShareFetch and ShareAcknowledge requests have in common. Kafka generates separate classes for
+ * the two.
  *
- * @param partitions all that the request names, each with its acknowledgements, if it has any
+ * @param partitions all partitions in the request, each with its acknowledgements, if any
  */
 record ShareAsk(
         ShareSessions.Key key, int epoch, boolean isRenewal, Map<PartitionId, List<AcknowledgedRange>> partitions) {
@@ -70,7 +71,7 @@ record ShareAsk(
         return partitions.values().stream().anyMatch(ranges -> !ranges.isEmpty());
     }
 
-    /** What is wrong with the ids, if anything. */
+    /** Returns why the member id or group id is invalid, if one is. */
     Optional<String> mistake() {
         int length = key.member().length();
         if (length == 0 || length > MemberChecks.MEMBER_ID_LENGTH_MAX) {

@@ -27,8 +27,9 @@ import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * One request within a share session: checks its rights, settles its acknowledgements, and leases records. The calls of
- * the worker are made at once and in that order, so the records that a request releases can come back in its answer.
+ * Processes one ShareFetch or ShareAcknowledge request: authorizes it, settles its acknowledgements, and leases
+ * records. The queue worker is called immediately and in that order, so records that a request releases can return in
+ * its response.
  */
 final class ShareCall {
     /** A session keeps unknown partitions, as this broker's metadata may be behind the client's. */
@@ -136,7 +137,10 @@ final class ShareCall {
         return new Rejected(Errors.INVALID_REQUEST, message);
     }
 
-    /** A member that has lost its right cannot settle its records any more, so they go to others at once. */
+    /**
+     * Authorizes the group. A denied member's session is closed, because it can no longer settle its records and others
+     * should get them at once.
+     */
     private Optional<Failure> groupDenial() {
         Optional<Failure> denial =
                 call.caller().refusal(Operation.READ, Resource.group(ask.key().group()));
@@ -224,7 +228,10 @@ final class ShareCall {
                                 && session.wasServed(denial.getKey()));
     }
 
-    /** A right may have been revoked, or the memory used up, while the fetch waited. No attempt is counted then. */
+    /**
+     * Returns the acquired records, or releases them if a permission was revoked or memory ran out while the fetch
+     * waited. That counts as no delivery attempt.
+     */
     private Acquired handOut(Acquired acquired, Pool.Lease memory) {
         PartitionId id = acquired.partition();
         Optional<Failure> denial = call.caller()
@@ -236,7 +243,7 @@ final class ShareCall {
             return acquired;
         }
 
-        // If this fails, the leases end by their time.
+        // If this fails, the leases expire.
         var _ = session.worker()
                 .settle(
                         id,

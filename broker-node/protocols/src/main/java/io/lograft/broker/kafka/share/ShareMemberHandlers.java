@@ -25,7 +25,7 @@ import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Serves the heartbeats of share consumers, and describes their groups. */
+/** Handles Kafka's ShareGroupHeartbeat and ShareGroupDescribe requests. */
 public final class ShareMemberHandlers {
     private final KafkaCluster cluster;
     private final ShareGroups groups;

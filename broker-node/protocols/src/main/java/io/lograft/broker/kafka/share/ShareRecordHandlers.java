@@ -25,7 +25,10 @@ import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 
-/** Serves ShareFetch and ShareAcknowledge: {@link ShareCall} does the work, and this class writes the answers. */
+/**
+ * Handles Kafka's ShareFetch and ShareAcknowledge requests. {@link ShareCall} does the work, and this class builds the
+ * responses.
+ */
 public final class ShareRecordHandlers {
     /** The acquire mode in which {@code MaxRecords} is strict (KIP-1206). */
     static final byte RECORD_LIMIT = 1;
@@ -40,7 +43,7 @@ public final class ShareRecordHandlers {
     public record Environment(
             KafkaCluster cluster, QueueCoordination queues, FetchMemory memory, BrokerMetrics metrics) {}
 
-    /** Where a client finds a partition; -1 if this broker has nothing to tell. */
+    /** A leader hint for a partition. The id is -1 if this broker has no hint. */
     private record Leader(int id, int epoch, Optional<BrokerAddress> address) {
         static final Leader UNTOLD = new Leader(-1, -1, Optional.empty());
     }

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The partitions that one member fetches from this broker, and the worker that holds its records. Safe for use by
- * several threads, because a client may use a session over a second connection.
+ * The share session (KIP-932) of one share group member: the partitions that it fetches from this broker, and the queue
+ * worker that holds its records. Thread-safe, because a client may use a session over a second connection.
  */
 final class ShareSession {
     private final QueueWorker worker;
@@ -24,7 +24,7 @@ final class ShareSession {
 
     private int nextEpoch = 1;
 
-    /** {@code connection} is the number of the one that opens the session, and whose end closes it. */
+    /** Creates a session that closes with the connection that has this number. */
     ShareSession(QueueWorker worker, long connection) {
         this.worker = worker;
         this.connection = connection;

@@ -27,12 +27,12 @@ final class ShareSessions {
     private final QueueCoordination queues;
     private final Map<Key, ShareSession> sessions = new HashMap<>();
 
-    /** By the number of the connection; it stays here, even without sessions, until it ends. */
+    /** The sessions by connection number. An entry stays until its connection ends, even if it is empty. */
     private final Map<Long, Set<Key>> ofConnections = new HashMap<>();
 
     record Key(String group, String member) {}
 
-    /** The answer to a request's epoch. */
+    /** The result of looking up a request's session and checking its epoch. */
     sealed interface Entry {}
 
     record Admitted(ShareSession session) implements Entry {}
@@ -43,7 +43,7 @@ final class ShareSessions {
         this.queues = queues;
     }
 
-    /** Finds or opens the session of a request, and counts the request. */
+    /** Finds or opens the session of a request, and advances its epoch. */
     synchronized Entry enter(Call call, Key key, int epoch) {
         ShareSession session = sessions.get(key);
         // The last requests of a connection that has ended must not touch the session that the member has opened since.
@@ -104,7 +104,10 @@ final class ShareSessions {
         return session.worker().close();
     }
 
-    /** For a caller who has lost a right. Another user's request cannot end the session in this way. */
+    /**
+     * Closes the session of a denied caller, but only if its connection opened it. So another user cannot close a
+     * session this way.
+     */
     synchronized void closeOwn(Call call, Key key) {
         ShareSession session = sessions.get(key);
         if (session != null && session.belongsTo(call)) {

@@ -16,7 +16,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.SaslConfigs;
 
-/** Turns the client file of Java, librdkafka, kcat or MirrorMaker into the settings of Kafka's Java client. Pure. */
+/**
+ * Parses the client config file of a mirror's source into the settings of Kafka's Java client. Accepts the formats of
+ * Java, librdkafka, kcat and MirrorMaker. Pure.
+ */
 public final class ClientFile {
     static final String SERVERS = "bootstrap.servers";
     static final String PROTOCOL = "security.protocol";
@@ -190,14 +193,14 @@ public final class ClientFile {
         settings.putIfAbsent(JAAS, jaas + ";");
     }
 
-    /** Empty for a value that is null. */
+    /** Formats a JAAS option, or returns an empty string if the value is null. */
     private static String option(String name, String value) {
         return value == null
                 ? ""
                 : " " + name + "=\"" + value.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
     }
 
-    /** The reason must have no secret. */
+    /** Returns the exception for an unusable file. The reason must contain no secret. */
     public static RefusedException refusal(Mirror.Source source, String reason) {
         return new RefusedException(ErrorCode.INVALID_CONFIG, source.configFile() + " cannot be used: " + reason);
     }

@@ -56,7 +56,7 @@ import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** A mirror's source, asked with Kafka's protocol. For one thread. */
+/** Reads a mirror's source cluster over the Kafka protocol. Not thread-safe. */
 public final class KafkaSourceCluster implements SourceCluster {
     private static final int TOPICS_PER_REQUEST = 200;
     private static final Set<ResourceType> COPIED_RESOURCES =
@@ -85,7 +85,7 @@ public final class KafkaSourceCluster implements SourceCluster {
         return view(new MetadataRequest.Builder(List.copyOf(topics), false));
     }
 
-    /** Asks one broker after the other. The known ones come last, for the time when the given addresses are down. */
+    /** Requests metadata from one broker after another: first the bootstrap addresses, then the discovered brokers. */
     private CompletableFuture<SourceView> view(MetadataRequest.Builder request) {
         List<Node> others = Stream.concat(bootstrap.stream().skip(1), brokers.values().stream())
                 .toList();
@@ -324,7 +324,7 @@ public final class KafkaSourceCluster implements SourceCluster {
                         MirrorFailures.ofSource("the source's broker " + broker + " is not live"));
     }
 
-    /** Asks about one part of the items after the other, so that no answer is too large. */
+    /** Queries the items in consecutive chunks, so that no response is too large. */
     static <T> CompletableFuture<Void> inParts(
             List<T> items, int partSize, Function<List<T>, CompletableFuture<Void>> ask) {
         CompletableFuture<Void> done = CompletableFuture.completedFuture(null);

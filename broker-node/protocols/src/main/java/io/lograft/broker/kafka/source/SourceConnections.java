@@ -31,9 +31,12 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Time;
 
-/** One connection to each broker of a source. A request is tried once, and ends in limited time. For one thread. */
+/**
+ * Sends Kafka requests to the brokers of a mirror's source cluster, over one connection each. Requests have a timeout
+ * and are not retried. Not thread-safe.
+ */
 final class SourceConnections implements AutoCloseable {
-    /** What does not speak Kafka's protocol seems to announce an answer of a gigabyte, which must not be allocated. */
+    /** A server of another protocol can appear to announce a gigabyte-sized response, which must not be allocated. */
     private static final int ANSWER_BYTES_MAX = 64 << 20;
 
     private static final int ANSWER_MS = 30_000;
@@ -90,8 +93,8 @@ final class SourceConnections implements AutoCloseable {
     }
 
     /**
-     * Kafka's client reads only the URLs and files that system properties list, because its settings may come from
-     * strangers. A mirror's come from a file that the broker's operator has put there.
+     * Adds the OAuth URL and files to the allow-lists in the system properties. Kafka's client requires that because
+     * its settings may be untrusted, but a mirror's come from a file that the broker's operator provides.
      */
     private static void allowTokenSources(AdminClientConfig config) {
         allow("urls", config.getString(ClientFile.TOKEN_URL));
@@ -128,7 +131,7 @@ final class SourceConnections implements AutoCloseable {
         open.keySet().remove(call);
     }
 
-    /** True if a broker that has answered before knows this version of a request. */
+    /** Returns whether a broker has already announced support for this request version. */
     boolean knows(Node node, ApiKeys request, int version) {
         return Optional.ofNullable(versions.get(node.idString()))
                 .map(known -> known.apiVersion(request))
@@ -145,7 +148,7 @@ final class SourceConnections implements AutoCloseable {
             }
             client.poll(open.size() < openBefore ? 0 : waitMs, nowMs);
         } catch (RuntimeException garbled) {
-            // The parsers throw plain runtime exceptions, which do not tell whose answer it was.
+            // The parsers throw plain runtime exceptions, which do not identify the response.
             RefusedException failure = MirrorFailures.ofSource(
                     "the source does not answer in Kafka's protocol: " + properties.describe(garbled));
             List.copyOf(open.values()).forEach(answer -> answer.completeExceptionally(failure));

@@ -19,7 +19,7 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 
-/** One Fetch request of a mirror, and the meaning of its response. Pure. */
+/** Builds one Kafka fetch request to a mirror's source cluster, and interprets the response. Pure. */
 final class SourceFetch extends AbstractRequest.Builder<FetchRequest> {
     private static final short LAST_WITH_NAMES = 12;
     private static final short FIRST_WITH_LAST_EPOCH = 12;
@@ -74,7 +74,10 @@ final class SourceFetch extends AbstractRequest.Builder<FetchRequest> {
         return new Uuid(read.topicId().high(), read.topicId().low());
     }
 
-    /** An {@code OutOfRange} among the answers has no log start yet, because sources do not tell it here. */
+    /**
+     * Returns the result for each partition. An {@code OutOfRange} has no log start offset yet, because sources do not
+     * report it here.
+     */
     Map<TopicPartition, SourceAnswer> answers(FetchResponse response) {
         Map<TopicPartition, SourceAnswer> answers = allUnavailable(
                 response.error() == Errors.NONE

@@ -25,12 +25,12 @@ import org.apache.kafka.common.requests.ListGroupsResponse;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 
-/** Reads the groups that one broker of a source coordinates, with their offsets. */
+/** Reads the groups, with their committed offsets, that one broker of a mirror's source cluster coordinates. */
 record SourceGroups(SourceConnections connections, Node broker) {
     private static final int FIRST_WITH_SEVERAL_GROUPS = 8;
     private static final int GROUPS_PER_REQUEST = 100;
 
-    /** Brokers before Kafka 2.6 tell no state. */
+    /** Includes the empty string, because brokers before Kafka 2.6 report no state. */
     private static final Set<String> STATES_WITHOUT_MEMBERS = Set.of("", "Empty", "Dead");
 
     CompletableFuture<Map<String, SourceCluster.GroupState>> read(Predicate<String> selected) {

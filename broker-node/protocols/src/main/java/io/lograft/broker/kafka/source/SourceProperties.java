@@ -19,7 +19,10 @@ import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.utils.Utils;
 
-/** The address of a source, and the content of its {@code client.properties}. It keeps their secrets out of messages. Pure. */
+/**
+ * The bootstrap address and {@code client.properties} with which a mirror connects to its source cluster. Also redacts
+ * their secrets from error messages. Pure.
+ */
 final class SourceProperties {
     private static final Pattern SECRET_KEY =
             Pattern.compile("(?i).*(password|secret|jaas|\\.key|token|user\\.info)([.].*)?");
@@ -67,7 +70,7 @@ final class SourceProperties {
                 .toList();
     }
 
-    /** With negative ids, which no broker has. */
+    /** Returns the bootstrap nodes. They have negative ids, which no broker has. */
     List<Node> bootstrap() {
         List<Node> nodes = new ArrayList<>();
         for (String address : addresses(source.address())) {
@@ -93,7 +96,10 @@ final class SourceProperties {
         return settings.getOrDefault(CommonClientConfigs.CLIENT_ID_CONFIG, "lograft-mirror");
     }
 
-    /** The messages of a failure and its causes. The parser of JAAS lines quotes the word at which it stops. */
+    /**
+     * Returns the messages of a failure and its causes, with secrets redacted. The JAAS parser quotes the word at which
+     * it stops.
+     */
     String describe(Throwable failure) {
         String text = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(4)
@@ -148,7 +154,7 @@ final class SourceProperties {
                 : reason;
     }
 
-    /** What to check if the given address does not answer. */
+    /** Returns advice for when the bootstrap address does not respond. */
     String adviceOnProtocol() {
         if (source.configFile().isEmpty()) {
             return "TLS or SASL need --from-config";

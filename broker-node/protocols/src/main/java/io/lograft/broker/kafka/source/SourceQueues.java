@@ -23,11 +23,16 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse;
 import org.apache.kafka.common.requests.DescribeShareGroupOffsetsRequest;
 import org.apache.kafka.common.requests.DescribeShareGroupOffsetsResponse;
 
-/** Reads the settings and start offsets of the queues (share groups) that one broker of a source coordinates. */
+/**
+ * Reads the settings and start offsets of the queues (share groups) that one broker of a mirror's source cluster
+ * coordinates.
+ */
 record SourceQueues(SourceConnections connections, Node broker) {
     private static final int QUEUES_PER_REQUEST = 20;
 
-    /** A queue that the source does not describe is forbidden, which holds up no other group. */
+    /**
+     * Reads the listed queues. One that the source does not describe is marked as forbidden, and blocks no other group.
+     */
     CompletableFuture<Map<String, GroupState>> read(Map<String, GroupState> listed) {
         Map<String, GroupState> found = new TreeMap<>();
         listed.forEach((name, queue) ->
@@ -102,7 +107,7 @@ record SourceQueues(SourceConnections connections, Node broker) {
         return starts;
     }
 
-    /** Throws for trouble that may pass. */
+    /** Returns whether there is no error. Throws for a retriable one. */
     private static boolean isTold(short errorCode, String queue) {
         if (Errors.forCode(errorCode).exception() instanceof RetriableException) {
             KafkaSourceCluster.check(errorCode, "queue " + TopicRules.abbreviate(queue));

@@ -42,7 +42,9 @@ import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMa
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMarkerTopicResult;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Lists, describes and aborts transactions for admin clients. */
+/**
+ * Handles Kafka's ListTransactions, DescribeTransactions and WriteTxnMarkers (abort only) requests for admin clients.
+ */
 public final class TransactionAdminHandlers {
     /** Kafka's names of states. No transaction is ever in the last two here. */
     private static final Set<String> STATES = Stream.concat(
@@ -156,7 +158,9 @@ public final class TransactionAdminHandlers {
         return answer.topics().find(name);
     }
 
-    /** WriteTxnMarkers is served only as an operator's abort. A commit by hand could tear a transaction. */
+    /**
+     * Serves WriteTxnMarkers, but only as an operator's abort. A manual commit could break a transaction's atomicity.
+     */
     public void abort(Call call) {
         WriteTxnMarkersRequestData request = call.request();
         call.answerWith(Call.all(

@@ -32,7 +32,10 @@ import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Serves what a transactional producer asks of its coordinator. */
+/**
+ * Handles the Kafka requests of a transactional producer to its coordinator: InitProducerId, AddPartitionsToTxn,
+ * AddOffsetsToTxn and EndTxn.
+ */
 public final class TransactionHandlers {
     private final KafkaCluster cluster;
     private final TransactionCoordination transactions;
@@ -43,7 +46,7 @@ public final class TransactionHandlers {
         this.transactions = transactions;
     }
 
-    /** For an InitProducerId that has a transactional id. */
+    /** Handles an InitProducerId request that has a transactional id. */
     public void init(Call call) {
         InitProducerIdRequestData request = call.request();
         Optional<ProducerEpoch> present = request.producerId() < 0
@@ -149,7 +152,7 @@ public final class TransactionHandlers {
                 });
     }
 
-    /** The protocol has -1 for both if the request was refused. */
+    /** Returns the granted producer id and epoch, or -1 for both if the request was rejected. */
     private static ProducerEpoch granted(TransactionReply reply) {
         return reply instanceof TransactionReply.Granted granted
                 ? granted.producer()

@@ -25,7 +25,10 @@ import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetComm
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Commits the offsets of a group that is coordinated here as part of a transaction. */
+/**
+ * Handles Kafka's TxnOffsetCommit request, which commits the offsets of a locally coordinated group as part of a
+ * transaction.
+ */
 public final class TransactionOffsetsHandler implements RequestHandler {
     private final KafkaCluster cluster;
     private final TransactionCoordination transactions;

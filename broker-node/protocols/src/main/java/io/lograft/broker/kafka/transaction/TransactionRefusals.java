@@ -9,8 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stops transactional producers while the cluster cannot store transactions, as before {@code lograft metadata upgrade},
- * and tells the operator which clients were refused, for that or at a limit. Safe for use by several threads.
+ * Logs the transactional Kafka producers that are rejected, and chooses an error that stops them from retrying. They
+ * are rejected at a limit, or while the cluster cannot store transactions, as before {@code lograft metadata upgrade}.
+ * Thread-safe.
  */
 public final class TransactionRefusals {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionRefusals.class);
@@ -22,9 +23,11 @@ public final class TransactionRefusals {
     private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
     /**
-     * The error for a search for the coordinator of a transaction. librdkafka asks again for ever after any error but
-     * these two. Java's producer shows the message with any error but the first, and has asked in version 4 or later
-     * since Kafka 3.0. Other clients show the error's name alone, and the first one at least names transactions.
+     * Returns the error with which FindCoordinator rejects a transactional id.
+     *
+     * <p>librdkafka retries forever after any error but these two. The Java producer, which has used version 4 or later
+     * since Kafka 3.0, hides the message of TRANSACTIONAL_ID_AUTHORIZATION_FAILED. Other clients show only the error's
+     * name, and that one at least mentions transactions.
      */
     public static Errors ofCoordinatorSearch(short version) {
         return version < KafkaFields.SEVERAL_COORDINATORS

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The backups in one directory of the store. It writes one if the content has changed, and deletes all but the newest
- * few. Owned by: the context's loop.
+ * Writes successive backups to one directory of the object store. It writes only if the content has changed, and
+ * deletes all but the newest few. Owned by: the context's loop.
  */
 public final class BackupSeries {
     private static final Logger LOG = LoggerFactory.getLogger(BackupSeries.class);
@@ -77,7 +77,9 @@ public final class BackupSeries {
                 .handle((done, logged) -> logged == null ? RunResult.DONE : RunResult.UNFINISHED);
     }
 
-    /** As {@link #offer}, but it waits for its turn, and completes once the store has the content. */
+    /**
+     * Saves like {@link #offer}, but queues behind a running operation, and completes once the store has the content.
+     */
     CompletableFuture<Void> save(List<?> content, long order, long wallMs, LongFunction<byte[]> bytesAt) {
         CompletableFuture<Void> saving = turn.thenCompose(free -> {
             if (content.equals(saved)) {
@@ -96,7 +98,7 @@ public final class BackupSeries {
         return saving;
     }
 
-    /** The next backup is written even if its content is unchanged. */
+    /** Forces the next backup to be written even if its content is unchanged. */
     void forget() {
         saved = null;
         keys = null;

@@ -22,7 +22,7 @@ public final class Backups {
     private final MetadataSeries metadata;
     private final RestorePoints points;
 
-    /** A restore that nobody finishes would keep the cluster from writing backups, so its time counts as overdue. */
+    /** An unfinished restore blocks all backups, so its duration counts as overdue. */
     private long restoringSinceMs = Long.MAX_VALUE;
 
     private volatile Recency recency = new Recency(0, 0, 0);

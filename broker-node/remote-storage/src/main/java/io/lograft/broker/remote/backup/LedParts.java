@@ -24,17 +24,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/** Answers the writer of restore points for the partitions that this broker leads. Safe for use by several threads. */
+/**
+ * Handles the restore point writer's queries for the partitions that this broker leads: returns committed offsets and
+ * end offsets, and triggers uploads. Thread-safe.
+ */
 public record LedParts(
         Supplier<ClusterImage> image,
         Supplier<CompletableFuture<List<ShardOffsets>>> coordinators,
         LeaderOffsets offsets,
         PartitionRegistry replicas,
         RemoteLogs uploads) {
-    /** Questions share the leader's loops with records, and must not fill their mailboxes. */
+    /** Queries share the partition loops with records, and must not fill their mailboxes. */
     private static final int PORTION = 500;
 
-    /** Leaves out the partitions that are not ready here in the leader epoch of their question. */
+    /** Handles the queries. Omits partitions that are not ready here in the requested leader epoch. */
     public CompletableFuture<List<PartAnswer>> answer(List<PartQuestion> questions) {
         Map<Boolean, List<PartQuestion>> isOfCoordinator = questions.stream()
                 .collect(Collectors.partitioningBy(asked -> kindOf(asked).isPresent()));

@@ -7,7 +7,10 @@ import io.lograft.model.InternalTopic;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The part of the metadata whose change calls for a new backup. Elections and uploads do not, as no restore uses them. */
+/**
+ * Extracts the parts of the cluster metadata whose change calls for a new backup. Elections and uploads are ignored,
+ * because no restore uses them.
+ */
 final class MetadataDigest {
     private MetadataDigest() {}
 

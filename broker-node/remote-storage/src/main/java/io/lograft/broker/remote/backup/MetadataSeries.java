@@ -97,7 +97,7 @@ public final class MetadataSeries implements BackupPart, ClusterTask {
         return timeMs -> new MetadataBackup(image, timeMs).toBytes();
     }
 
-    /** The key is needed only for messages. */
+    /** Decodes a backup. The key is used only in error messages. */
     public static MetadataBackup decode(String key, byte[] bytes) throws StoreException {
         try {
             return MetadataBackup.read(key, new ByteArrayInputStream(bytes));

@@ -38,7 +38,7 @@ public final class RestorePoints implements ClusterTask {
     private static final int CALLERS_MAX = 32;
 
     /**
-     * What it uses of the cluster. Each future completes in the end, and a failure is retried.
+     * The cluster services that the writer uses. Each future eventually completes, and a failure is retried.
      *
      * @param barrier completes once this broker's image has every change that was committed before the call
      */
@@ -47,14 +47,14 @@ public final class RestorePoints implements ClusterTask {
             BiFunction<BrokerId, List<PartQuestion>, CompletableFuture<List<PartAnswer>>> leaders,
             BackupPart schemas) {}
 
-    /** The answer to {@link #takeNow}. */
+    /** The result of {@link #takeNow}. */
     public sealed interface PointOutcome {
         /** The store has all that was acknowledged before {@code timeMs}. */
         record Saved(RestorePoint point, long timeMs) implements PointOutcome {}
 
         record Late(PointObstacle obstacle) implements PointOutcome {}
 
-        /** The caller may ask again. */
+        /** The request was refused, and may be retried. */
         record Declined(Failure failure) implements PointOutcome, FailedResult {
             public Declined(ErrorCode code, String message) {
                 this(new Failure(code, message));
@@ -63,15 +63,15 @@ public final class RestorePoints implements ClusterTask {
     }
 
     /**
-     * For operators. All is 0 or empty while another broker is in charge.
+     * The status for operators. Everything is 0 or empty while another broker is in charge.
      *
      * @param timeMs of the newest point
-     * @param delayMs for how long the next one has been under way
+     * @param delayMs how long the next one has been in progress
      */
     public record PointStatus(long timeMs, long delayMs, Optional<PointObstacle> obstacle) {
         static final PointStatus NONE = new PointStatus(0, 0, Optional.empty());
 
-        /** 0 unless the point waits for this now. */
+        /** Returns the delay if the point is now blocked by this cause, and otherwise 0. */
         public long delayMsBy(PointObstacle.Cause cause) {
             return obstacle.filter(present -> present.cause() == cause).isPresent() ? delayMs : 0;
         }

@@ -8,8 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The keys of one kind of a cluster's backups: {@code CLUSTER/backup/KIND/ORDER-TIME.backup}, for offsets with the number
- * of the coordinator's partition after the kind. Within a directory, the newest backup has the last key.
+ * The kinds of cluster backup and their object keys: {@code CLUSTER/backup/KIND/ORDER-TIME.backup}. For offsets, the
+ * number of the coordinator's partition follows the kind. Within a directory, the newest backup sorts last.
  */
 public enum BackupKeys {
     /** The order is the metadata's index. */
@@ -44,7 +44,7 @@ public enum BackupKeys {
         return ofCluster(clusterId) + name().toLowerCase(Locale.ROOT) + "/";
     }
 
-    /** Empty for any other key, such as the remains of a write to a directory. */
+    /** Parses a backup's key. Returns empty for any other key, such as a partial file in a directory store. */
     public static Optional<Version> parse(String key) {
         Matcher name = NAME.matcher(key);
         return name.matches()

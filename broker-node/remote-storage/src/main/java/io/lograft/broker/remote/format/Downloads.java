@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
-/** Downloads and verifies the parts of what a partition has in remote storage. Safe for use by several threads. */
+/** Downloads and verifies a partition's manifests, pages, indexes and chunks from remote storage. Thread-safe. */
 public record Downloads(StoreCalls store) {
     public CompletableFuture<Manifest> manifest(String key) {
         return decoded(store.get(key), bytes -> ManifestCodec.decode(key, bytes));
@@ -75,7 +75,7 @@ public record Downloads(StoreCalls store) {
                         index(entry.apply(sizes, List.of())).thenApply(index -> entry.apply(sizes, index.chunks())));
     }
 
-    /** Empty if the object is missing or damaged. */
+    /** Maps a download that fails for a missing or damaged object to an empty result. */
     public static <T> CompletableFuture<Optional<T>> unlessLost(CompletableFuture<T> download) {
         return download.thenApply(Optional::of)
                 .exceptionallyCompose(failure -> StoreException.isLoss(failure)

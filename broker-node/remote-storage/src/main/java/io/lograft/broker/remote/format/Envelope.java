@@ -19,7 +19,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
-/** The frame around a manifest, a page, an index, or a backup: a magic number, a version, the content, and a checksum of all. */
+/**
+ * The framing of manifests, pages, indexes and backups in remote storage: a magic number, a version, the content, and a
+ * checksum of all three.
+ */
 public enum Envelope {
     MANIFEST(0x4c47524d),
     PAGE(0x4c475250),

@@ -7,8 +7,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Says that a cluster is running: {@code CLUSTER/lease/UNTIL.BROKER.INDEX.INCARNATION.SOURCE.lease}. The key has all facts,
- * so a listing reads them.
+ * The object key by which a running cluster marks its data in the bucket as in use:
+ * {@code CLUSTER/lease/UNTIL.BROKER.INDEX.INCARNATION.SOURCE.lease}. The key holds all information, so a listing is
+ * enough to read it.
  *
  * @param index of the metadata that its writer had
  * @param incarnation of the writer's process
@@ -22,7 +23,7 @@ public record LeaseKey(String clusterId, long untilMs, BrokerId broker, long ind
         return clusterId + "/lease/";
     }
 
-    /** Empty for any other key. */
+    /** Parses a lease's key, or returns empty for any other key. */
     public static Optional<LeaseKey> parse(String key) {
         Matcher parts = KEY.matcher(key);
         return parts.matches() && Long.parseLong(parts.group(3)) <= Integer.MAX_VALUE

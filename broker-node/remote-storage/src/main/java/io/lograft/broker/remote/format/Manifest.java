@@ -9,8 +9,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * All that a partition has in remote storage, and what is needed to create its topic again. Immutable; each change is
- * written as a new manifest.
+ * Lists a partition's objects in remote storage, with the information needed to recreate its topic. Immutable; each
+ * change is written as a new manifest.
  *
  * @param generation that of the pointer which names this manifest, if the quorum commits one
  * @param tombstonesNeededFrom for a backup: no uploaded record is deleted by a tombstone below this offset

@@ -11,7 +11,9 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Manifests and their pages as bytes. The key of an object is needed only for messages. Stateless. */
+/**
+ * Encodes and decodes remote storage manifests and their pages. Object keys are used only in error messages. Stateless.
+ */
 public final class ManifestCodec {
     private ManifestCodec() {}
 

@@ -9,7 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The newest readable backup in one directory. A damaged backup is replaced by the one before it.
+ * Finds and holds the newest readable backup in one directory of the object store. It falls back to an older one if the
+ * newest is damaged.
  *
  * @param timeMs when it was written; 0 if none is readable
  * @param notes sentences about the backups that could not be read
@@ -22,7 +23,7 @@ public record NewestBackup<T>(Optional<T> content, long timeMs, List<String> not
         T decode(String key, byte[] bytes) throws StoreException;
     }
 
-    /** Lists the directory first. */
+    /** Lists the directory, and reads its newest readable backup. */
     public static <T> CompletableFuture<NewestBackup<T>> in(StoreCalls store, String directory, Format<T> format) {
         return store.listAll(directory).thenCompose(keys -> among(store, BackupKeys.versions(keys), format));
     }

@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
-/** Collects the batches of one object, and derives its footer from them. Copies no batch. For one thread. */
+/**
+ * Builds one object for upload to remote storage: collects its batches without copying them, and derives its footer.
+ * Not thread-safe.
+ */
 public final class ObjectDraft {
     /** Keeps the footer below 1 MB. The producers that appended last are kept. */
     private static final int PRODUCER_ENTRIES_MAX = 20_000;
@@ -34,7 +37,7 @@ public final class ObjectDraft {
     private final List<EpochStart> epochs = new ArrayList<>();
     private long sizeBytes;
 
-    /** {@code producers}: as they are at the base offset. */
+    /** Starts an object; {@code producers} is the producer state at the base offset. */
     public ObjectDraft(long baseOffset, List<ProducerStates.Entry> producers, long wallMs) {
         this.baseOffset = baseOffset;
         this.wallMs = wallMs;

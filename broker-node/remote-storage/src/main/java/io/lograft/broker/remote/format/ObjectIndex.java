@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Where an object's batches are, and which of them were aborted. Immutable.
+ * The index in a remote object's footer: the positions of its chunks of batches, and its aborted transactions.
+ * Immutable.
  *
  * @param chunks ascending, without gaps; at least one
  * @param aborted every aborted transaction that overlaps the object, also if its marker lies in a later one. So a

@@ -3,7 +3,10 @@ package io.lograft.broker.remote.format;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** The last bytes of an object, by which it can be read without its manifest. */
+/**
+ * The fixed-size end of a remote object. It gives the sizes of the object's sections, so that it can be read without
+ * its manifest.
+ */
 public record ObjectTrailer(long sizeBytes, int indexBytes, int producerBytes) {
     public static final int SIZE_BYTES = 20;
 

@@ -8,8 +8,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The keys that one leader writes: {@code CLUSTER/TOPIC-ID/PARTITION/NUMBER-EPOCH-RANDOM.KIND}. The number is the base
- * offset of an object or page, and the generation of a manifest. No key is written with two contents.
+ * Builds and parses the object keys that a partition's leader writes to remote storage:
+ * {@code CLUSTER/TOPIC-ID/PARTITION/NUMBER-EPOCH-RANDOM.KIND}. The number is the base offset of an object or page, or
+ * the generation of a manifest. A key is never reused for other content.
  *
  * @param prefix see {@link #ofPartition}
  */

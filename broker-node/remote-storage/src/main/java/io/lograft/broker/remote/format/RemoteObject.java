@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One entry of a manifest: an object with batches, or a page that lists several such objects.
+ * One entry of a partition's manifest in remote storage: an object with record batches, or a page that lists several
+ * such objects.
  *
  * @param baseOffset the end of the entry before it. The first batch of a partition may begin below
  * @param sizeBytes of the batches, which the index and the producers follow; for a page, of all its objects' batches

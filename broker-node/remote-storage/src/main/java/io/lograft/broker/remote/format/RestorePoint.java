@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * Where all groups and queues continue after a cluster's restore. It is written only once the store has every record
- * that was acknowledged before these positions were read.
+ * The offsets at which all groups and queues resume after a cluster is restored. It is written only once remote storage
+ * has every record that was acknowledged before these offsets were read.
  *
  * @param queues their starts, and the positions of their redrives
  * @param ends each partition is uploaded at least so far. Those without records or without uploads are left out
@@ -21,7 +21,7 @@ public record RestorePoint(List<SavedOffset> groups, List<SavedOffset> queues, S
         });
     }
 
-    /** The key is needed only for messages. */
+    /** Decodes a restore point. The key is used only in error messages. */
     public static RestorePoint decode(String key, byte[] bytes) throws StoreException {
         return Envelope.POINT.open(
                 key,

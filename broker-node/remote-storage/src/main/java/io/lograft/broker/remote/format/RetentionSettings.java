@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
 /**
- * The settings that decide how long a topic keeps its records. A manifest has the values that held, also those from the
- * brokers' files, so that a restore into brokers with other defaults deletes nothing. Pure.
+ * Preserves a topic's retention and compaction settings across backup and restore. A manifest stores the effective
+ * values, including the brokers' defaults, so that a restore into brokers with other defaults deletes nothing. Pure.
  */
 public final class RetentionSettings {
     private static final String POLICY = RetentionSettingTable.CLEANUP_POLICY.topicKey();
@@ -35,7 +35,7 @@ public final class RetentionSettings {
 
     private RetentionSettings() {}
 
-    /** These settings of a topic, together with the values that hold where it has none. */
+    /** Returns the topic's settings, with the effective retention values added where it sets none. */
     public static SortedMap<String, String> completed(Map<String, String> own, CleanupConfig cleanup) {
         List<String> policy = new ArrayList<>();
         if (cleanup.compacts()) {

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Where a consumer group or a queue continues in a partition, as a backup has it.
+ * The offset of a consumer group or queue in one partition, as stored in a backup.
  *
  * @param metadata the text that a consumer has committed with it; for a queue, see {@link #letterEpoch}
  */
@@ -32,13 +32,16 @@ public record SavedOffset(String group, PartitionId partition, long offset, Stri
         return offsets.stream().collect(Collectors.groupingBy(SavedOffset::group, TreeMap::new, Collectors.toList()));
     }
 
-    /** With a {@link #letterEpoch}, which is saved in place of a consumer's text. */
+    /** Creates a queue's entry. A {@link #letterEpoch} is stored in place of the offset metadata. */
     public static SavedOffset ofQueue(String queue, PartitionId partition, long offset, OptionalInt letterEpoch) {
         return new SavedOffset(
                 queue, partition, offset, letterEpoch.isPresent() ? "redriven:" + letterEpoch.getAsInt() : "");
     }
 
-    /** Of a queue's entry. If present, the entry is no start: it says how far the dead letters in the partition are redriven. */
+    /**
+     * Returns the leader epoch if this entry is a queue's redrive position in a dead-letter partition, rather than a
+     * start offset.
+     */
     public OptionalInt letterEpoch() {
         return metadata.matches("redriven:-?[0-9]{1,9}")
                 ? OptionalInt.of(Integer.parseInt(metadata.substring(metadata.indexOf(':') + 1)))
@@ -50,7 +53,7 @@ public record SavedOffset(String group, PartitionId partition, long offset, Stri
         return letterEpoch().isEmpty();
     }
 
-    /** The same, but not beyond an end. */
+    /** Returns a copy that is capped at this end offset. */
     public SavedOffset upTo(long endOffset) {
         return new SavedOffset(group, partition, Math.min(offset, endOffset), metadata);
     }

@@ -4,7 +4,7 @@ import io.lograft.broker.remote.store.StoreException;
 import java.nio.ByteBuffer;
 
 /**
- * What a backup has of the schema registry.
+ * A backup of the schema registry in remote storage.
  *
  * @param content all its records, in a form that only the registry reads
  */
@@ -20,7 +20,7 @@ public record SchemasBackup(int schemaCount, ByteBuffer content) {
         });
     }
 
-    /** The key is needed only for messages. */
+    /** Decodes a backup. The key is used only in error messages. */
     public static SchemasBackup decode(String key, byte[] bytes) throws StoreException {
         return Envelope.SCHEMAS.open(
                 key, bytes, in -> new SchemasBackup(in.readInt(), ByteBuffer.wrap(in.readAllBytes())));

@@ -11,9 +11,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds out from a partition's objects how transactions ended whose markers were not uploaded. A batch is uploaded only
- * after its transaction has ended, so it is committed unless its object lists it as aborted. A batch without records
- * proves no commit, because compaction empties aborted batches and then forgets the abort. For one thread at a time.
+ * Infers from a partition's remote objects whether transactions committed or aborted, when their markers were not
+ * uploaded. A batch is uploaded only after its transaction has ended, so it is committed unless its object lists it as
+ * aborted. An empty batch proves no commit, because compaction empties aborted batches and then drops the abort. Not
+ * thread-safe.
  */
 public final class UploadedOutcomes {
     /** By producer id. */
@@ -48,7 +49,10 @@ public final class UploadedOutcomes {
         }
     }
 
-    /** The marker repeats the producer's last number, so that it hides no marker that a coordinator still owes. */
+    /**
+     * Records an outcome. The marker repeats the producer's last number, so that it hides no marker still pending at a
+     * coordinator.
+     */
     private void found(ProducerStatus producer, Outcome outcome) {
         unknown.remove(producer.producerId());
         markers.add(new TransactionMarker(

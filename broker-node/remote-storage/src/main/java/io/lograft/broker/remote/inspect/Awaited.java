@@ -7,7 +7,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Blocks for an answer of the store. An operator waits too, so the limit may be shorter than the store's own. */
+/**
+ * Waits synchronously for an object store request. The timeout may be shorter than the store's own, because an operator
+ * is waiting.
+ */
 final class Awaited {
     private static final long VERIFICATION_SECONDS = 60;
 

@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Reads the backups that a cluster's restore would take: the newest of each directory. Blocks; for one thread. */
+/**
+ * Verifies that the backups which a cluster restore would use, the newest in each directory, are readable. Blocking;
+ * not thread-safe.
+ */
 record BackupVerifier(VerificationStep step, ClusterImage image) {
     void run() throws StoreException {
         boolean hasMetadata = check(BackupKeys.METADATA, MetadataSeries::decode);

@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
  */
 public record BucketVerifier(StoreCalls store, VerifiedMetadata metadata, LongSupplier nowMs) {
     /**
-     * Throws only if the store or the controller is unavailable.
+     * Runs one step of a verification. Throws only if the store or the controller is unavailable.
      *
      * @param topic empty for all
      */

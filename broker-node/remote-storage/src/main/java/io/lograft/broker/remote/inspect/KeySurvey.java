@@ -15,8 +15,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Lists the keys of a cluster's topics, and finds those that no manifest names. It holds one listing, one manifest and one
- * page in memory, as keys come in the order of their partitions and offsets. Blocks; for one thread.
+ * Lists the objects of a cluster's topics in remote storage, and finds those that no manifest references. Keys arrive
+ * in partition and offset order, so it holds only one listing, one manifest and one page in memory. Blocking; not
+ * thread-safe.
  */
 final class KeySurvey {
     /** Other keys of the cluster, such as its backups of metadata, belong to no topic. */

@@ -7,7 +7,10 @@ import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.RemoteExtent;
 import java.util.List;
 
-/** What must hold between a pointer, its manifest and its pages. Each method throws for the first fault. Pure. */
+/**
+ * Checks that a remote manifest is consistent with its pages, and with its pointer in the metadata. Each method throws
+ * at the first fault. Pure.
+ */
 final class ManifestRules {
     private ManifestRules() {}
 

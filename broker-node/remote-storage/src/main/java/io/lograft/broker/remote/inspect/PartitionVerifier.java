@@ -14,10 +14,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Verifies one partition from an offset on, until its {@link VerificationStep} is over. Blocks; for one thread.
+ * Verifies one partition's objects in remote storage from an offset on, until its {@link VerificationStep} is over.
+ * Blocking; not thread-safe.
  *
- * <p>The leader may drop and delete an object meanwhile. So a missing key is a problem only if the metadata still name it
- * afterwards. Otherwise the verification continues with the newer manifest.
+ * <p>The leader may drop and delete an object meanwhile. So a missing key is a problem only if the metadata still name
+ * it afterwards. Otherwise the verification continues with the newer manifest.
  */
 final class PartitionVerifier {
     /** The chunks that are in memory at a time. */

@@ -28,8 +28,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Describes remote storage as far as this broker knows it, without a request to the store. Safe for use by several
- * threads.
+ * Reports the status of remote storage (uploads, backups, deleted topics) from this broker's state, without calling the
+ * store. Thread-safe.
  *
  * @param url empty if this broker has no store
  * @param deleteDelayMs how long the objects of a deleted topic are kept

@@ -14,9 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
 /**
- * Tests the brokers' access to the store. All brokers write an object before any of them lists, and all list before any
- * deletes. So a broker that misses another's object has another store, even if their URLs are the same. Blocks; for one
- * check.
+ * Checks that all brokers can use the same object store. All brokers write an object before any lists, and all list
+ * before any deletes. So a broker that misses another's object has a different store, even if their URLs match.
+ * Blocking; single use.
  */
 public final class StoreCheck {
     private final long checkId;

@@ -18,8 +18,8 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * One broker's part of a {@link StoreCheck}. Its object has the key {@code CLUSTER-ID/check/CHECK-ID/BROKER-ID}. Blocks;
- * safe for use by several threads.
+ * Runs one broker's write, read and delete steps of a {@link StoreCheck}. Its test object has the key
+ * {@code CLUSTER-ID/check/CHECK-ID/BROKER-ID}. Blocking; thread-safe.
  *
  * @param url empty if this broker has no store
  */
@@ -29,7 +29,7 @@ public record StoreProbe(BrokerId self, String url, StoreCalls store, Clock cloc
     /** A step has two requests at most. */
     public static final long STEP_MS_MAX = 2 * REQUEST_SECONDS * 1_000;
 
-    /** A failure of the store is part of the response. */
+    /** Runs the requested step. A failure of the store is reported in the response. */
     public ProbeStorageResponse take(String clusterId, ProbeStorageRequest request) {
         ProbeStorageResponse.Builder response = ProbeStorageResponse.newBuilder();
         CheckedStore.Builder result =

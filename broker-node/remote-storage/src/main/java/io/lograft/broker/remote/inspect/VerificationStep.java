@@ -11,7 +11,7 @@ import io.lograft.wire.WireBytes;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** One call of a verification: its limits, and what it has found. For one thread. */
+/** The time limit, counters and findings of one call to the {@link BucketVerifier}. Not thread-safe. */
 final class VerificationStep {
     private static final long DURATION_MS = 5_000;
     private static final int FINDINGS_MAX = 1_000;
@@ -41,7 +41,7 @@ final class VerificationStep {
         return isQuick;
     }
 
-    /** Every step moves the cursor, however slow the store is. */
+    /** Returns true once a limit is reached, but never before the cursor has moved, however slow the store is. */
     boolean isOver() {
         boolean isFull = response.getProblemsCount() + unnamed.size() >= FINDINGS_MAX;
         return hasAdvanced && (isFull || verifier.nowMs().getAsLong() >= endMs);

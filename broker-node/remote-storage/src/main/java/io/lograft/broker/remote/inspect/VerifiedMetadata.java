@@ -12,12 +12,16 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
 /**
- * The metadata that a verification compares the bucket with. Blocks; safe for use by several threads.
+ * Supplies the up-to-date cluster metadata that the {@link BucketVerifier} compares the bucket with. Blocking;
+ * thread-safe.
  *
  * @param barrier completes once this broker's image has every change that was committed before the call
  */
 public record VerifiedMetadata(Supplier<ClusterImage> image, Supplier<CompletableFuture<?>> barrier) {
-    /** An older image would name objects that have expired since. */
+    /**
+     * Returns an image that the controller has confirmed as current. An older one would reference objects that have
+     * expired since.
+     */
     ClusterImage confirmed() throws StoreException {
         try {
             barrier.get().join();

@@ -1,7 +1,7 @@
 /**
- * What operators learn about remote storage. {@link io.lograft.broker.remote.inspect.StorageFacts} describes it, {@link
- * io.lograft.broker.remote.inspect.StoreProbe} tests a broker's access, and {@link
- * io.lograft.broker.remote.inspect.BucketVerifier} compares the bucket with the metadata.
+ * Operator diagnostics for remote storage. {@link io.lograft.broker.remote.inspect.StorageFacts} reports its status,
+ * {@link io.lograft.broker.remote.inspect.StoreProbe} tests a broker's access, and
+ * {@link io.lograft.broker.remote.inspect.BucketVerifier} compares the bucket with the metadata.
  *
  * <p>Threading: probes and verifications block their caller's thread. The rest is safe for use by several threads.
  *

@@ -22,9 +22,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Carries the {@link SavedStage}s of a coordinator's partition from one backup to the next. Pure.
+ * Updates the offset checkpoints ({@link SavedStage}) of one coordinator partition from one legacy backup to the next.
+ * A checkpoint pairs a group's offsets with the end offsets of its output topics. Pure.
  *
- * @param ends the high watermarks of the outputs, asked after the offsets were read. Those without an answer are missing
+ * @param ends the high watermarks of the outputs, read after the offsets. Partitions that did not respond are missing
  */
 record Checkpoints(ClusterImage image, Map<PartitionId, Long> ends, long wallMs) {
     /** With the default intervals, a stage needs 16. */

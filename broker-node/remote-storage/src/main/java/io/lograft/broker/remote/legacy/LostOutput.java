@@ -18,9 +18,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the groups and queues that may have written records to a deleted topic which its restore loses. They may be
- * running, so they are only named, with the offsets from which they would write those records again. No
- * writer is left out, because no backup proves that it has the last offsets. A sealed topic needs none of this.
+ * Finds the groups and queues whose output may be lost when a deleted topic is restored. They may be running, so it
+ * only reports them, with the offsets from which they would write that output again. It reports every writer, because
+ * no backup is sure to have the latest offsets. A sealed topic needs none of this.
  *
  * @param image from before the restore
  */

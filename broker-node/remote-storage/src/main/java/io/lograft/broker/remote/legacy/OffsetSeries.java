@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The backups of one coordinator's partition during one leader epoch. It begins with the checkpoints that the former
- * coordinator has saved. Owned by: the context's loop.
+ * Writes the offset backups of one coordinator partition during one leader epoch, before metadata version 7. It starts
+ * from the checkpoints that the previous coordinator saved. Owned by: the context's loop.
  */
 final class OffsetSeries {
     private static final int KEPT = 2;
@@ -47,7 +47,7 @@ final class OffsetSeries {
                 : series.overdueMs();
     }
 
-    /** The caller repeats this, and so retries what has failed. */
+    /** Saves the offsets if they have changed. The caller repeats this, which retries failures. */
     void offer(ShardOffsets shard, Checkpoints checkpoints) {
         if (!isLoaded) {
             load(() -> offer(shard, checkpoints));

@@ -13,7 +13,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a backup has of one partition of {@code __consumer_offsets} or {@code __share_group_state}.
+ * A backup of the offsets in one partition of {@code __consumer_offsets} or {@code __share_group_state}, in the format
+ * before metadata version 7.
  *
  * @param stages empty before metadata version 6, when it was not known what the groups write to
  * @param leaderEpochs of the offsets' partitions at that time. They are stored only together with the stages
@@ -35,7 +36,7 @@ public record OffsetsBackup(
         });
     }
 
-    /** The key is needed only for messages. */
+    /** Decodes a backup. The key is used only in error messages. */
     public static OffsetsBackup decode(String key, byte[] bytes) throws StoreException {
         return Envelope.OFFSETS.open(
                 key,

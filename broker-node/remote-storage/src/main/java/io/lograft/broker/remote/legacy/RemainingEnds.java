@@ -4,8 +4,8 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.PartitionId;
 
 /**
- * Tells how much is left of what a partition had in a leader epoch. A restore uses offsets again, so a saved offset is
- * compared with this, and never with the partition's end.
+ * Looks up the offset up to which a leader epoch's records survive a restore. A restore reuses offsets, so a backed-up
+ * offset is compared with this, and never with the partition's end.
  */
 public interface RemainingEnds {
     /** Where the records of this leader epoch and the earlier ones end. */

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * The newest backups of the offsets of all groups, or of all queues.
+ * The newest legacy offset backups of all coordinator partitions, merged, for either groups or queues.
  *
  * @param stages one for each coordinator's partition. A queue is spread over several of them
  * @param stagesOfOffsets the stage that was saved together with an offset, by its group and partition

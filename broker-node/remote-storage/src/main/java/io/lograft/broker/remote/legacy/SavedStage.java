@@ -20,9 +20,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * A group or a queue whose progress depends on records that it has written: the output of a group's transactions, or a
- * queue's dead letters. Those records may be uploaded much later than its offsets are saved. So the backup also has
- * earlier offsets, and a restore takes the newest whose output has reached the store.
+ * The offset history that a legacy backup keeps for a stage: a group that writes transactional output, or a queue that
+ * writes dead letters. That output may be uploaded long after the offsets are saved. So a restore uses the newest
+ * checkpoint whose output has reached the store.
  *
  * @param checkpoints the oldest first
  */
@@ -37,7 +37,7 @@ public record SavedStage(String group, SortedSet<TopicId> outputs, List<Checkpoi
             List<SavedOffset> offsets,
             SortedMap<PartitionId, Long> ends,
             SortedMap<PartitionId, Integer> leaderEpochs) {
-        /** Of a stage that has not read or written anything. */
+        /** The checkpoint of a stage that has not read or written anything. */
         public static final Checkpoint START =
                 new Checkpoint(List.of(), Collections.emptySortedMap(), Collections.emptySortedMap());
 

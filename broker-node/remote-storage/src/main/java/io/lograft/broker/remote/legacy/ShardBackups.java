@@ -19,11 +19,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Saves the offsets that this broker coordinates, until the cluster takes restore points. Owned by: the context's loop. */
+/**
+ * Periodically backs up the group and queue offsets that this broker coordinates, until the metadata version supports
+ * restore points. Owned by: the context's loop.
+ */
 public final class ShardBackups implements BackupProgress {
     private static final long LOOK_MS = 2_000;
 
-    /** Asks for the high watermarks in the leader epochs that this broker knows. Those without an answer are left out. */
+    /** Queries high watermarks in the leader epochs that this broker knows. Omits partitions that do not respond. */
     public interface Ends {
         CompletableFuture<Map<PartitionId, Long>> of(Set<PartitionId> partitions);
     }
@@ -75,7 +78,7 @@ public final class ShardBackups implements BackupProgress {
         }
     }
 
-    /** The ends are asked after the offsets, so they include all that was written for those offsets. */
+    /** Collects the offsets, and then the outputs' end offsets, which therefore cover all that was written for them. */
     private void askForOffsets() {
         if (context.image().get().supports(Feature.RESTORE_POINTS)) {
             offsets = Map.of();

@@ -29,9 +29,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Where groups and queues continue after the restore of a cluster that has no restore point. Offsets are saved far more
- * often than records are uploaded.
- * So a saved offset may stand for work whose output is lost, and that work has to be done again. Pure.
+ * Chooses the offsets at which groups and queues resume when a cluster without a restore point is restored. Offsets are
+ * saved far more often than records are uploaded. So a saved offset may cover work whose output is lost, and is rewound
+ * to repeat that work. Pure.
  */
 public final class StagePlan {
     private final ClusterImage saved;
@@ -220,7 +220,7 @@ public final class StagePlan {
         return new SavedOffset(offset.group(), offset.partition(), Math.max(start, offset.offset()), offset.metadata());
     }
 
-    /** How many restored offsets a group passes over if it continues at these. */
+    /** Returns how many restored offsets a group skips if it resumes at these. */
     private long passedCount(List<SavedOffset> offsets) {
         return offsets.stream()
                 .filter(SavedOffset::isStart)

@@ -27,14 +27,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * One restore point on its way. A client commits a position only after its output is acknowledged, so that output lies
- * below the high watermarks that are read after the position. Once those are uploaded, no position skips input. Pure.
+ * Builds one restore point: reads the committed offsets, then the high watermarks, and waits until those are uploaded.
+ * A client commits only after its output is acknowledged, so that output lies below the high watermarks, and no
+ * restored offset skips input. Pure.
  *
- * <p>An answer never becomes wrong by its age. So a step asks again only for what is missing, and nothing is stored: if the
- * broker dies, the former point still holds, and another broker begins a new one.
+ * <p>A response never becomes invalid with age, so a step repeats only the missing queries. Nothing is persisted: if
+ * the broker dies, the previous point still holds, and another broker starts a new one.
  */
 public final class PointDraft {
-    /** Each begins when the one before has all its answers. */
+    /** The steps, in order. Each begins when the previous one has all its responses. */
     public enum Step {
         NEW,
         /** The offsets of groups, and the positions of redrives. */
@@ -46,7 +47,7 @@ public final class PointDraft {
         COMPLETE
     }
 
-    /** To a partition's leader, who is to upload the records below {@code uploadBelow}. */
+    /** A query to a partition's leader, which also requests the upload of the records below {@code uploadBelow}. */
     public record PartQuestion(PartitionId partition, int leaderEpoch, long uploadBelow) {}
 
     /** A transaction that has sent offsets to a group, whose coordinator does not know its outcome yet. */
@@ -70,7 +71,7 @@ public final class PointDraft {
 
     private final SortedSet<SavedOffset> groups = new TreeSet<>(ORDER);
     private final SortedMap<PartitionId, Long> ends = new TreeMap<>();
-    /** For each coordinator of groups: those pending in its first answer, and in each since. */
+    /** For each group coordinator, the transactions that were pending in its first response and in every one since. */
     private final Map<PartitionId, Set<PendingTransaction>> pending = new HashMap<>();
 
     /** The partitions that the step waits for. */
@@ -79,7 +80,10 @@ public final class PointDraft {
     private Step step = Step.NEW;
     private ClusterImage image = ClusterImage.empty();
 
-    /** {@code confirmed} has every change from before the last answers, so no new topic or leader is overlooked. */
+    /**
+     * Advances as far as possible. {@code confirmed} must have every change from before the last responses, so that no
+     * new topic or leader is missed.
+     */
     public Step advance(ClusterImage confirmed) {
         image = confirmed;
         open.keySet().removeIf(this::isSettled);
@@ -146,7 +150,7 @@ public final class PointDraft {
         return image.remote().log(id).extent().endOffset() >= ends.get(id);
     }
 
-    /** By the brokers that are to answer them. */
+    /** Returns the outstanding queries, by the broker to send them to. */
     public SortedMap<BrokerId, List<PartQuestion>> questions() {
         SortedMap<BrokerId, List<PartQuestion>> questions = new TreeMap<>();
         for (PartitionId id : open.keySet()) {
@@ -161,7 +165,7 @@ public final class PointDraft {
         return image.partition(id).filter(PartitionImage::hasLeader);
     }
 
-    /** Takes an answer to the last questions. */
+    /** Applies a response to the last queries. */
     public void take(PartAnswer answer) {
         PartitionId id = answer.partition();
         open.remove(id);
@@ -198,7 +202,7 @@ public final class PointDraft {
         }
     }
 
-    /** Empty if it can advance. */
+    /** Returns what the current step waits for, or empty if it can advance. */
     public Optional<PointObstacle> obstacle() {
         SortedMap<Cause, List<String>> names = new TreeMap<>();
         open.forEach((id, cause) -> names.computeIfAbsent(causeAt(id, cause), first -> new ArrayList<>())
@@ -224,8 +228,9 @@ public final class PointDraft {
     }
 
     /**
-     * Whether the missing uploads are to be asked for, or the draft is to be dropped. A point costs a partition no more
-     * uploads than its interval does, unless that is longer than the default, or a new reader has no position yet.
+     * Decides whether to request the missing uploads, or to drop this attempt. A point causes no more uploads than a
+     * partition's upload interval does, unless that is longer than the default, or a new reader has no saved position
+     * yet.
      *
      * @param ageMs how old the former point would be at the next attempt
      */
@@ -248,7 +253,10 @@ public final class PointDraft {
         return new RestorePoint(withinEnds(groups), withinEnds(queues.values()), ends);
     }
 
-    /** After an unclean election, a position beyond the end would pass over the records that are uploaded next. */
+    /**
+     * Caps the positions at the end offsets. After an unclean election, a position beyond the end would skip the
+     * records that are uploaded next.
+     */
     private List<SavedOffset> withinEnds(Collection<SavedOffset> positions) {
         return positions.stream()
                 .map(position -> position.upTo(ends.getOrDefault(position.partition(), Long.MAX_VALUE)))

@@ -1,7 +1,7 @@
 package io.lograft.broker.remote.point;
 
 /**
- * What a restore point waits for.
+ * The reason why the next restore point cannot be completed yet.
  *
  * @param text a clause for operators, which names the partitions
  */

@@ -25,11 +25,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /**
- * The chunks that readers have asked for, within a number of bytes. Safe for use by several threads.
+ * A size-limited cache of chunks of batches from remote storage, which also schedules their downloads and read-ahead.
+ * Thread-safe.
  *
- * <p>A download begins only when there is room for it, and a chunk keeps its room until it is read to its end or its
- * reader has been away for a while. So more readers than chunks take turns, instead of evicting each other's chunks
- * before they are read.
+ * <p>A download starts only when there is space for it. A chunk stays pinned until it is read to its end, or its reader
+ * has been idle for a while. So when the cache is full, readers take turns instead of evicting each other's unread
+ * chunks.
  */
 final class ChunkCache {
     /** The room that a download gets before its size is known. */
@@ -74,7 +75,10 @@ final class ChunkCache {
     /** Verified batches, with the offsets at which the next chunks begin. */
     record Loaded(Spot base, long nextOffset, ByteBuffer batches, List<AbortedTransaction> aborted, List<Long> ahead) {}
 
-    /** A request for the chunk at a spot. It stays for a moment after a failure, so that retries send no requests. */
+    /**
+     * A request for the chunk at a position. It is kept briefly after a failure, so that retries do not reach the
+     * store.
+     */
     private static final class Wish {
         final Spot spot;
         Origin origin;
@@ -99,7 +103,7 @@ final class ChunkCache {
     /** The other chunks, the least recently used first. */
     private final Set<Spot> spare = new LinkedHashSet<>();
 
-    /** How many chunks in a row were read up to a spot. */
+    /** How many chunks in a row were read up to a position. */
     private final Map<Spot, Integer> streaks = new LinkedHashMap<>();
 
     private final Map<Spot, Wish> wishes = new HashMap<>();
@@ -107,7 +111,7 @@ final class ChunkCache {
     private final Queue<Wish> failed = new ArrayDeque<>();
     private int downloadCount;
 
-    /** Of all chunks, and of the room of running downloads. */
+    /** The size of all chunks, plus the space reserved for running downloads. */
     private long usedBytes;
 
     private long spareBytes;
@@ -126,7 +130,7 @@ final class ChunkCache {
         return usedBytes;
     }
 
-    /** The chunk that holds the spot, which is then kept for its reader. */
+    /** Returns the cached chunk that holds the position, and pins it for its reader. */
     synchronized Optional<Loaded> find(Spot spot) {
         Map.Entry<Spot, Loaded> floor = chunks.floorEntry(spot);
         if (floor == null
@@ -153,7 +157,7 @@ final class ChunkCache {
         }
     }
 
-    /** A reader stops at the spot. Its chunk, and those that were downloaded ahead of it, may make room for others. */
+    /** Unpins the chunk at which a reader stops, and those that were read ahead for it. */
     void leave(Spot spot) {
         synchronized (this) {
             find(spot).ifPresent(chunk -> {
@@ -167,7 +171,10 @@ final class ChunkCache {
         startWaiting();
     }
 
-    /** Completes when the reader is to look again: the chunk is there, or the reader has to show that it still waits. */
+    /**
+     * Requests a chunk. Completes when the reader should retry: either the chunk is cached, or the reader must repeat
+     * its request.
+     */
     CompletableFuture<Void> request(Spot spot, Origin origin) {
         CompletableFuture<Void> done;
         synchronized (this) {
@@ -265,8 +272,8 @@ final class ChunkCache {
     }
 
     /**
-     * Only a tick lets wishes overtake those whose reader is away. A returning fetch repeats its requests one by one,
-     * and its first partitions would otherwise always get the room.
+     * Selects the downloads to start. Only a tick lets requests overtake those whose reader is idle: a returning fetch
+     * repeats its requests one by one, and its first partitions would otherwise always get the space.
      */
     private synchronized List<Wish> admitted(boolean mayOvertake) {
         List<Wish> admitted = new ArrayList<>();
@@ -302,7 +309,7 @@ final class ChunkCache {
         return true;
     }
 
-    /** Yields nothing for a batch that is larger than the room, whose wish then waits for more. */
+    /** Downloads the chunk. Yields empty if it exceeds the reserved space; the request then waits for more. */
     private CompletableFuture<Optional<Loaded>> download(Wish wish, Location location) {
         ObjectIndex.Chunk chunk = location.chunk();
         synchronized (this) {

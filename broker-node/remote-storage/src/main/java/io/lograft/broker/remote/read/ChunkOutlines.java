@@ -15,9 +15,9 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
- * Where the batches lie in chunks that were downloaded before, within about a number of bytes. An object's index knows
- * only whole chunks. With an outline, a reader that needs one batch downloads one piece of its chunk, and still verifies
- * it. Safe for use by several threads.
+ * A size-limited cache of the batch positions (the outline) within previously downloaded remote chunks. An object's
+ * index locates only whole chunks. With an outline, a reader that needs one batch downloads a small piece, and can
+ * still verify it. Thread-safe.
  */
 final class ChunkOutlines {
     /** A piece has whole batches up to this size, or one larger batch. A smaller download would not be faster. */
@@ -48,7 +48,7 @@ final class ChunkOutlines {
         return usedBytes;
     }
 
-    /** The piece that holds the spot. */
+    /** Returns the piece that holds the position. */
     synchronized Optional<ChunkCache.Location> find(ChunkCache.Spot spot) {
         Map.Entry<ChunkCache.Spot, Outline> floor = outlines.floorEntry(spot);
         if (floor == null || !floor.getKey().at(spot.offset()).equals(spot)) {
@@ -60,7 +60,7 @@ final class ChunkOutlines {
                 : Optional.empty();
     }
 
-    /** Notes the verified batches of the chunk that begins at the spot. */
+    /** Caches the outline of a verified chunk that begins at this position. */
     void learn(ChunkCache.Spot base, ChunkCache.Location location, ByteBuffer batches) {
         ObjectIndex.Chunk chunk = location.chunk();
         List<ObjectIndex.Chunk> pieces = pieces(chunk, batches);

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The manifests, pages and indexes that readers have used last, within about a number of bytes. Safe for use by several
- * threads.
+ * A size-limited LRU cache of manifests, pages and object indexes from remote storage. It locates the chunk that holds
+ * an offset. Thread-safe.
  */
 final class ObjectCatalog {
     private static final int ENTRY_BYTES = 256;
@@ -90,7 +90,7 @@ final class ObjectCatalog {
                 }));
     }
 
-    /** The chunk that holds an offset of the span. */
+    /** Locates the chunk that holds an offset of the remote range. */
     CompletableFuture<ChunkCache.Location> locate(PartitionId partition, RemoteSpan span, long offset) {
         return manifest(partition, span)
                 .thenCompose(manifest -> holding(manifest.entries(), offset, span))

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives readers the local batches of a partition at once, and older ones once they are downloaded. Safe for use by several
- * threads.
+ * Reads a tiered partition for consumers: local batches at once, and older ones after downloading them from remote
+ * storage. Thread-safe.
  */
 public final class RemoteReads implements ReadSource {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteReads.class);
@@ -43,13 +43,13 @@ public final class RemoteReads implements ReadSource {
     private final ChunkCache pieces;
     private final RemoteSearch search;
 
-    /** The same caches for readers that jump. It is this object in that role. */
+    /** A view of the same caches for random-access readers. In that view it refers to itself. */
     private final RemoteReads scattered;
 
     /** Owned by the loop. */
     private long warnAtMs = Long.MIN_VALUE;
 
-    /** The pace limits the downloads of records. The loop runs timers, and logs failures. */
+    /** Creates a reader. The rate limiter throttles downloads of records. The loop runs timers, and logs failures. */
     public RemoteReads(StoreCalls store, long cacheBytes, BytePace pace, EventLoop loop) {
         this.downloads = new Downloads(store);
         this.pace = pace;

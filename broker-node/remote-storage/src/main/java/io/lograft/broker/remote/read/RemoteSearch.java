@@ -22,9 +22,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Finds records by time in remote storage. The pointer, the manifest and the index each have the greatest timestamp of
- * what they list, so a search downloads one chunk, and none if the time is after all uploads. Safe for use by several
- * threads.
+ * Finds offsets by timestamp in remote storage. The pointer, the manifest and the index each hold the greatest
+ * timestamp of what they list, so a search downloads one chunk, or none if the time is after all uploads. Thread-safe.
  */
 final class RemoteSearch implements RemoteTimes {
     /** What a search looks for. */

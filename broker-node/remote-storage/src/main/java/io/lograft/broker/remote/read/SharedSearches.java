@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * The searches by time that run or have ended last. A client whose request has timed out asks again, and must not begin
- * its downloads again: with a slow store it would never get an answer. Safe for use by several threads.
+ * Shares running timestamp searches in remote storage between callers, and caches recent results. A client that retries
+ * after a timeout must not restart the downloads, or it would never get a response from a slow store. Thread-safe.
  *
  * @param <Q> all that the result of a search depends on
  */

@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Estimates the timestamps of uploaded records from the manifests and pages in memory, for the lag in seconds. What is
- * not in memory is loaded for a later estimate. A failure of that leaves the rough answer, as readers and uploads report
- * the store's trouble. Safe for use by several threads.
+ * Estimates the timestamps of remote records from cached manifests and pages, to report lag in seconds. Missing ones
+ * are loaded for a later estimate. A failed load only leaves the estimate rough, because reads and uploads already
+ * report store failures. Thread-safe.
  */
 final class TimeEstimates {
     /** How long an estimate waits before it asks for a manifest or a page again. */
@@ -31,7 +31,10 @@ final class TimeEstimates {
         this.nowMs = nowMs;
     }
 
-    /** Until the manifest is loaded, the answer is the greatest timestamp of all uploads, which makes the age too low. */
+    /**
+     * Estimates the timestamp at an offset. Until the manifest is loaded it returns the greatest uploaded timestamp,
+     * which understates the age.
+     */
     long timestampMs(PartitionId partition, RemoteSpan span, long offset) {
         List<RemoteObject> entries =
                 catalog.lastManifest(partition).map(Manifest::entries).orElse(List.of());

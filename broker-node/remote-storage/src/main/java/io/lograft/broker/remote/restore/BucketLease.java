@@ -30,17 +30,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this cluster from harming another one that is running. Each cluster renews a {@link LeaseKey}, and the calls that
- * {@link #guard} returns look at the leases first:
+ * Prevents this cluster from damaging the remote data of another running cluster. Each cluster renews a
+ * {@link LeaseKey} in the bucket, and the store returned by {@link #guard} checks the leases first:
  *
  * <ul>
- *   <li>A started copy of the brokers' files has the same id, and so the same keys. A broker that finds such a twin at its
- *       start writes nothing, and no broker deletes anything beside one.
- *   <li>After a take-over, a former cluster's keys stay while it, or another cluster that was restored from it, has run
- *       within the delay of deletions.
+ *   <li>A cluster started from a copy of the brokers' files (a <i>twin</i>) has the same id, and so the same keys. A
+ *       broker that finds a twin at startup writes nothing, and no broker deletes anything while one runs.
+ *   <li>After a restore has taken over a former cluster's objects, they are kept while that cluster, or another one
+ *       restored from it, has run within the deletion delay.
  * </ul>
  *
- * <p>Safe for use by several threads.
+ * <p>Thread-safe.
  */
 public final class BucketLease {
     private static final Logger LOG = LoggerFactory.getLogger(BucketLease.class);
@@ -59,7 +59,10 @@ public final class BucketLease {
 
     /** The leases in this process's first listing after a broker's registration. */
     private record FirstListing(BrokerImage registered, List<LeaseKey> leases) {
-        /** An original whose metadata stand still looks like its copy's predecessor, but goes on renewing. */
+        /**
+         * Detects a running original by its renewals. If its metadata does not change, it otherwise looks like its
+         * copy's predecessor.
+         */
         boolean showsRenewalByReplaced(LeaseKey lease) {
             return lease.index() < registered.epoch()
                     && !lease.incarnation().equals(registered.incarnation().toString())

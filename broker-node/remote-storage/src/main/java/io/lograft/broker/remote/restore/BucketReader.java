@@ -17,14 +17,14 @@ import java.util.function.LongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Walks through a store, with a few calls at a time. Safe for use by several threads. */
+/** Lists the clusters and partitions in a bucket for a restore, with limited concurrency. Thread-safe. */
 public record BucketReader(StoreCalls store) {
-    /** So many partitions are worked on at a time. */
+    /** The number of partitions that are processed concurrently. */
     public static final int WIDTH = 8;
 
     private static final Pattern IN_PARTITION = Pattern.compile("(\\p{XDigit}{32})/(\\d{1,9})/[^/]+");
 
-    /** Repeats the calls that the store refuses. {@code pause} completes after so many milliseconds. */
+    /** Creates a reader that retries failed store calls. {@code pause} completes after the given milliseconds. */
     public static BucketReader patient(StoreCalls store, LongFunction<CompletableFuture<Void>> pause) {
         return new BucketReader(new PatientStore(store, pause));
     }
@@ -54,7 +54,10 @@ public record BucketReader(StoreCalls store) {
                 .thenApply(done -> names);
     }
 
-    /** Shows each partition of a cluster all its keys. Only those of a few partitions are in memory at a time. */
+    /**
+     * Calls {@code work} for each partition of a cluster, with all its keys. Only a few partitions' keys are in memory
+     * at a time.
+     */
     <T> CompletableFuture<List<T>> eachPartition(
             String clusterId, BiFunction<PartitionId, List<Listed>, CompletableFuture<T>> work) {
         String prefix = clusterId + "/";

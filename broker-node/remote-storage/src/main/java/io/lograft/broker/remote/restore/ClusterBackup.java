@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The newest readable backups of one cluster.
+ * The newest readable backups of one cluster's metadata, offsets and schemas, as loaded for a restore.
  *
  * @param groups empty if there is a restore point, as are the queues
  * @param schemasClusterId the cluster that has saved the schemas. It is an ancestor if this one has saved none yet

@@ -33,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fills an empty cluster from another one's backup, by carrying out {@link ClusterRestoreSteps}. A restore that has lost
- * its broker is continued by another. Owned by: the context's loop, but {@link #run} may be called by any thread.
+ * Restores another cluster's backup into this empty cluster, by executing {@link ClusterRestoreSteps}. If its broker
+ * dies, another broker resumes it. Owned by: the context's loop, but any thread may call {@link #run}.
  */
 public final class ClusterRestore {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterRestore.class);
@@ -46,7 +46,10 @@ public final class ClusterRestore {
 
     /** Adds the schemas of a backup to the registry. It may be repeated, and fails with a {@link RefusedException}. */
     public interface Schemas {
-        /** The ids then jump so many times, which is 0 before metadata version 7. */
+        /**
+         * Restores the schemas, and then makes the next schema id jump {@code jumpCount} times, which is 0 before
+         * metadata version 7.
+         */
         CompletableFuture<Void> put(SchemasBackup backup, int jumpCount);
     }
 
@@ -210,7 +213,7 @@ public final class ClusterRestore {
                 .build());
     }
 
-    /** Answers with the reason if it must not. */
+    /** Takes over the source's objects, or returns the reason why it must not. */
     private CompletableFuture<Optional<String>> takeOver(LogFinder finder) {
         return finder.all().thenApply(finder::obstacleToTakeOver).thenCompose(obstacle -> {
             RestoreStep finish = new RestoreStep.Finish(finished(obstacle.isEmpty(), finder.saved()));
@@ -288,7 +291,7 @@ public final class ClusterRestore {
             this.access = access;
         }
 
-        /** False once there is none left. */
+        /** Runs the next step. Yields false once none is left. */
         CompletableFuture<Boolean> takeStep() {
             Step step = steps.next(image());
             CompletableFuture<Void> done = switch (step) {
@@ -317,7 +320,7 @@ public final class ClusterRestore {
             return done.thenApply(nothing -> !(step instanceof Step.Done));
         }
 
-        /** Answers with the coordinator's refusal, if there is one. */
+        /** Restores the offsets of one group or queue, and returns the coordinator's refusal, if any. */
         private CompletableFuture<Optional<RefusedException>> give(Offsets one) {
             return (one.isQueue()
                             ? offsets.start(one.name(), one.offsets())

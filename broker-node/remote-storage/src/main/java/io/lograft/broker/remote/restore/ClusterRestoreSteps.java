@@ -46,23 +46,23 @@ final class ClusterRestoreSteps {
     sealed interface Step {
         record Decide(MetadataCommand command) implements Step {}
 
-        /** Answered with {@link ClusterRestoreSteps#claimed}. */
+        /** Numbers this restore. The result goes to {@link ClusterRestoreSteps#claimed}. */
         record ClaimNumber(Optional<String> since) implements Step {}
 
         record RestoreSchemas(SchemasBackup schemas, int jumpCount) implements Step {}
 
         record GrantAccess(List<AccessEntry> entries) implements Step {}
 
-        /** Answered with {@link ClusterRestoreSteps#copied}. */
+        /** Copies manifests. The result goes to {@link ClusterRestoreSteps#copied}. */
         record CopyManifests(List<StoredLog> logs) implements Step {}
 
-        /** Each refusal is told to {@link ClusterRestoreSteps#refused}. */
+        /** Restores offsets. Each refusal goes to {@link ClusterRestoreSteps#refused}. */
         record GiveOffsets(List<Offsets> offsets) implements Step {}
 
         record Done() implements Step {}
     }
 
-    /** Those of one group or queue. */
+    /** The offsets of one group or queue. */
     record Offsets(String name, boolean isQueue, List<SavedOffset> offsets) {}
 
     private enum Phase {

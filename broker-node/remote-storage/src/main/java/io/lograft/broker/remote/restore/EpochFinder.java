@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Finds where the leader epochs begin in objects that no manifest describes. The starts must be exact, because the
- * positions of consumers are compared with them. Epochs never fall, so a bisection needs only a few chunks for each.
+ * Finds the start offsets of leader epochs in remote objects that no manifest describes. They must be exact, because
+ * consumers' positions are compared with them. Epochs never decrease, so a binary search downloads only a few chunks
+ * for each.
  *
  * @param chain ascending, without gaps
  */

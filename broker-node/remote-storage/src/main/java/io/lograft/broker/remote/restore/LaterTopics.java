@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Adds to older metadata the topics and partitions that only the manifests in the store know. Pure. */
+/**
+ * Adds to a metadata backup the topics and partitions that were created after it, from their manifests in remote
+ * storage. Pure.
+ */
 final class LaterTopics {
     private static final int NAME_CHARS_KEPT = 200;
 

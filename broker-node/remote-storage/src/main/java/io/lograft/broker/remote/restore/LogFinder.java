@@ -24,7 +24,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds what the partitions of a lost cluster have in the store. If a manifest is lost, it is rebuilt from the objects.
+ * Finds the restorable log of each partition of a lost cluster in remote storage. A lost manifest is rebuilt from the
+ * objects.
  *
  * @param saved the cluster's metadata. Uploads cause no backup, so its pointers may be far behind
  */
@@ -48,7 +49,7 @@ record LogFinder(BucketReader bucket, ClusterImage saved, long wallMs) {
         }
     }
 
-    /** Of all partitions that have keys, or had uploaded records. */
+    /** Finds the logs of all partitions that have keys, or had uploaded records. */
     CompletableFuture<List<Found>> all() {
         return bucket.eachPartition(saved.clusterId(), this::among).thenCompose(listed -> {
             Set<PartitionId> seen = listed.stream().map(Found::id).collect(Collectors.toSet());

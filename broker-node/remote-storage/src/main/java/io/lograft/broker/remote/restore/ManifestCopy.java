@@ -17,8 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Gives a restored partition a manifest and pages of its own, which name the source's objects. A source that still runs
- * deletes its manifest after each upload. For one restore, whose copies of objects it takes one at a time.
+ * Copies a restored partition's manifest and pages to this cluster's prefix, still referencing the source's objects.
+ * That is needed because a running source deletes its manifest after each upload. One instance serves one restore, and
+ * copies objects one at a time.
  */
 final class ManifestCopy {
     private final RestoreContext context;

@@ -13,8 +13,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Chooses a partition's objects without a manifest. An object holds only committed records, and an upload begins only
- * where a committed one has ended. So the last object leads back through the committed ones. Pure.
+ * Reconstructs the sequence of a partition's remote objects when its manifest is lost. An object holds only committed
+ * records, and an upload begins only where a committed one ended. So the chain can be followed backwards from the last
+ * object. Pure.
  */
 final class ObjectChain {
     private static final Comparator<RemoteObject> BY_EPOCH = Comparator.comparingLong(ObjectChain::epochOf);

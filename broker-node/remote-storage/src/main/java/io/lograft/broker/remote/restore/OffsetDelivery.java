@@ -28,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Takes saved offsets to the coordinators, on whichever brokers they are. */
+/** Restores backed-up group and queue offsets by sending them to their coordinators on any broker, with retries. */
 public record OffsetDelivery(ShareGroups local, PeerCalls peers, RestoreContext context) implements RestoredOffsets {
     private static final long CALL_MS = 30_000;
     private static final long PAUSE_MS = 200;

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Where groups and queues continue after the restore of a cluster. Pure. */
+/** Computes the offsets at which groups and queues resume after a cluster restore. Pure. */
 final class OffsetPlan {
     private final SortedMap<PartitionId, RemoteExtent> extents;
     private final SortedMap<String, List<SavedOffset>> groups = new TreeMap<>();

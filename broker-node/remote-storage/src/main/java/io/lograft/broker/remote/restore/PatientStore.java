@@ -11,13 +11,13 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
- * Repeats the calls that a store refuses. A large restore makes so many that some always fail. Safe for use by several
- * threads.
+ * Retries failed object store calls with backoff. A large restore makes so many calls that some always fail.
+ * Thread-safe.
  *
- * @param pause completes after so many milliseconds
+ * @param pause completes after the given milliseconds
  */
 record PatientStore(StoreCalls store, LongFunction<CompletableFuture<Void>> pause) implements StoreCalls {
-    /** The pauses between them add up to about 13 seconds. */
+    /** The backoffs between the attempts add up to about 13 seconds. */
     static final int ATTEMPTS = 8;
 
     private static final Backoff PAUSES = new Backoff(100, Long.MAX_VALUE);

@@ -19,8 +19,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Brings the pointers of older metadata up to what the store holds. Without this, a leader would take all later uploads
- * for leftovers, and delete them. No broker of the cluster may run meanwhile.
+ * Updates the manifest pointers in restored, older metadata to the newest manifests in remote storage. Otherwise a
+ * leader would treat all later uploads as orphans, and delete them. No broker of the cluster may run meanwhile.
  *
  * @param image the metadata with those pointers
  * @param movedCount how many pointers have changed

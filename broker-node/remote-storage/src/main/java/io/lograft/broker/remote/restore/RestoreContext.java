@@ -39,7 +39,7 @@ public record RestoreContext(
         return loop.clock();
     }
 
-    /** Gives metadata that have everything that was decided before, also through other brokers. */
+    /** Returns metadata that includes every change committed before the call, through any broker. */
     CompletableFuture<ClusterImage> currentImage() {
         return accepted(quorum.submit(new MetadataCommand.NoOp())).thenApply(done -> image.get());
     }

@@ -7,8 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
 /**
- * Numbers the restores in a bucket, by a key {@code CLUSTER/restored/NUMBER} for each. A backup may be restored twice, and
- * does not know what the first restored cluster has handed out. So a restore jumps once for each restore since its source's.
+ * Gives each restore in a bucket a sequence number, stored as the key {@code CLUSTER/restored/NUMBER}. A backup may be
+ * restored twice, and does not know which offsets and schema ids the first restored cluster has used. So these jump
+ * forward once for each restore since the source's own.
  */
 record RestoreNumbers(BucketReader bucket) {
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,6}");
@@ -18,7 +19,7 @@ record RestoreNumbers(BucketReader bucket) {
     }
 
     /**
-     * Numbers the restore of this cluster, unless an earlier attempt has. Answers with the count of its jumps.
+     * Numbers the restore of this cluster, unless an earlier attempt has, and returns its count of jumps.
      *
      * @param since the newest cluster whose jump the backup has; empty if it has none
      */

@@ -26,7 +26,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Which topics come back from a backup of the metadata and the manifests in the store. Pure. */
+/**
+ * Determines which topics a cluster restore recreates, from a metadata backup and the manifests in remote storage.
+ * Pure.
+ */
 final class RestorePlan {
     /** A topic as it is created, and those of its partitions that have a manifest. */
     record PlannedTopic(DeletedTopicRecord shape, List<StoredLog> logs) {
@@ -151,7 +154,7 @@ final class RestorePlan {
         }
     }
 
-    /** By name. */
+    /** Returns the topics, ordered by name. */
     List<PlannedTopic> topics() {
         return List.copyOf(topics.values());
     }
@@ -169,7 +172,7 @@ final class RestorePlan {
         return extents;
     }
 
-    /** They come back as deleted topics. */
+    /** Returns the topics that are restored in the deleted state. */
     List<PlannedTopic> deletedTopics() {
         return deletedTopics;
     }

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
 
-/** Tells the operator what a restore brings back. Pure. */
+/** Builds the operator's report of what a cluster or topic restore recovers. Pure. */
 final class RestoreReport {
     private RestoreReport() {}
 

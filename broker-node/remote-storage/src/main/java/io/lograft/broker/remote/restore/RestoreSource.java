@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * Finds the cluster that a caller's URL means. The URL is only compared, and never opened or repeated. So it cannot lead
- * to other files, or send the broker's credentials elsewhere.
+ * Resolves the URL in a restore request to the id of the source cluster. The URL is only compared, never opened or
+ * echoed, so it cannot reach other files or send the broker's credentials elsewhere.
  *
  * @param ownUrl this broker's {@code remote.storage.url}
  */

@@ -12,6 +12,6 @@ import java.util.concurrent.CompletableFuture;
 public interface RestoredOffsets {
     CompletableFuture<Void> commit(String group, List<SavedOffset> offsets);
 
-    /** Creates the queue if it is missing. */
+    /** Restores a queue's offsets, and creates the queue if it is missing. */
     CompletableFuture<Void> start(String queue, List<SavedOffset> offsets);
 }

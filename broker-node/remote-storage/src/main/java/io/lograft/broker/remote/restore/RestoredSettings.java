@@ -21,7 +21,10 @@ import java.util.stream.Collectors;
 /** The settings, users, ACLs and quotas that a backup adds to a cluster. What the cluster has already stays. Pure. */
 record RestoredSettings(ClusterImage saved, ClusterImage present) {
 
-    /** Without those of single brokers, whose ids may mean other machines now. */
+    /**
+     * Returns the commands that add the missing settings. Per-broker settings are skipped, because the ids may now
+     * belong to other machines.
+     */
     List<MetadataCommand> settings() {
         List<MetadataCommand> commands = new ArrayList<>();
         for (SettingsOwner owner : saved.settingsOwners()) {
@@ -41,7 +44,7 @@ record RestoredSettings(ClusterImage saved, ClusterImage present) {
         return RetentionSettings.completed(defaults, configured);
     }
 
-    /** In parts that fit into a command. */
+    /** Returns the missing users, ACLs and quotas, in parts that each fit into a command. */
     List<List<AccessEntry>> access() {
         Map<String, List<AccessEntry>> missing = units(saved);
         missing.keySet().removeAll(units(present).keySet());

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a partition has in the store, found without the quorum's pointer.
+ * A partition's log in remote storage, as a restore finds it by listing the bucket rather than from the metadata.
  *
  * @param missing the keys of the objects and pages that its manifest names, and that the store lacks
  * @param rebuilt a manifest that is not in the store, but was put together from the objects
@@ -19,7 +19,7 @@ record StoredLog(RemoteLogRecord pointer, Manifest.Topic topic, List<String> mis
         return pointer.id();
     }
 
-    /** Of the leader that wrote the manifest. */
+    /** Returns the epoch of the leader that wrote the manifest. */
     int leaderEpoch() {
         return Math.toIntExact(StoredManifests.nameOf(pointer.manifestKey()).leaderEpoch());
     }

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * What a partition's manifests yield, found without the quorum's pointer.
+ * Selects which of a partition's manifests in the bucket to restore from, when no pointer in the metadata can be used.
  *
  * @param chosen empty if there is no manifest, or none is readable
  * @param unreadable why the last one that was tried cannot be read

@@ -28,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes, once a day, what the clusters that were taken over have left: their backups, and the objects whose records this
- * cluster has deleted or uploaded again. No later manifest can name such a key, so this needs no leader. Owned by: the
- * context's loop.
+ * Deletes, once a day, what is left in the bucket of clusters that a restore has taken over: their backups, and objects
+ * whose records this cluster has deleted or uploaded again. No later manifest can reference such a key, so no partition
+ * leader is involved. Owned by: the context's loop.
  */
 public final class TakenOverKeys implements ClusterTask {
     private static final Logger LOG = LoggerFactory.getLogger(TakenOverKeys.class);

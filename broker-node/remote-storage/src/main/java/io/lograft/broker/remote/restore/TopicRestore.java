@@ -73,7 +73,7 @@ public record TopicRestore(RestoreContext context) {
         });
     }
 
-    /** A topic that has all its records is restored without a look at the store. */
+    /** Builds the report. The store is not read for a topic that has all its records. */
     private CompletableFuture<RestoreTopicResponse> report(TopicId id, String name, ClusterImage before) {
         ClusterImage image = context.image().get();
         TopicImage topic = image.topic(id)

@@ -12,11 +12,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** Loops over futures. A future that is complete at once does not deepen the stack. Stateless; any thread. */
+/**
+ * Runs loops whose iterations return futures. An already completed future does not deepen the stack. Stateless and
+ * thread-safe.
+ */
 final class Turns {
     private Turns() {}
 
-    /** Takes one turn after the other, until one fails or answers false. */
+    /** Runs iterations sequentially until one fails or yields false. */
     static CompletableFuture<Void> repeat(Supplier<CompletableFuture<Boolean>> turn) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         goOn(turn, done);
@@ -40,7 +43,7 @@ final class Turns {
     }
 
     /**
-     * Works on so many items at a time, and gives the results in the order of the items. After a failure, the work that
+     * Processes the items with limited concurrency, and returns the results in item order. After a failure, work that
      * has not begun is dropped.
      */
     static <I, T> CompletableFuture<List<T>> each(List<I> items, int width, Function<I, CompletableFuture<T>> work) {

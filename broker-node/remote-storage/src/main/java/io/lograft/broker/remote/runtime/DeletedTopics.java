@@ -38,7 +38,7 @@ final class DeletedTopics implements ClusterTask {
     private final RemoteContext context;
     private final long delayMs;
 
-    /** Every broker watches them, so that a change of the broker in charge does not begin them again. */
+    /** Every broker tracks the delays, so that they do not restart when another broker takes over. */
     private final Map<Dated, GracePeriod> delays = new HashMap<>();
 
     private long watchedIndex = -1;

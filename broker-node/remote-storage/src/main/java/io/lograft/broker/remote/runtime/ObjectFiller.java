@@ -12,14 +12,17 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Reads the batches of an object from a log. Any thread; may wait for the disk. */
+/**
+ * Reads batches from a local log into an object that is built for upload. Callable from any thread; may block on the
+ * disk.
+ */
 final class ObjectFiller {
     /** A reader downloads so much at a time, which is also what clients ask of a partition by default. */
     private static final int CHUNK_BYTES = 1 << 20;
 
     private ObjectFiller() {}
 
-    /** Adds batches below an offset until the draft has about so many bytes. Adds nothing if the log has none. */
+    /** Adds batches below an offset until the object has about this many bytes. Adds nothing if the log has none. */
     static void fill(ObjectDraft draft, PartitionLog log, long endOffset, int objectBytes) throws IOException {
         ReadLimit limit = new ReadLimit(Math.min(CHUNK_BYTES, objectBytes), Integer.MAX_VALUE);
         while (draft.sizeBytes() < objectBytes && draft.nextOffset() < endOffset) {

@@ -16,7 +16,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Finds the entries of a lost manifest among a partition's keys, from the remote end back to the start.
+ * Rebuilds the entries of a lost manifest from a partition's objects in remote storage, from the remote end back to the
+ * start.
  *
  * <p>An upload begins only at a remote end. So of the objects that end where a committed one begins, that with the
  * latest leader epoch has the committed records. One search is used by one thread at a time.

@@ -15,9 +15,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Brings a replica that is to lead up to the remote end. A tiered log starts over there, with the producers of the last
- * object. A compacted log is refilled from its backup, as compaction needs all records. Transactions that are then open
- * below the remote end get the outcomes that the objects show. Owned by: the context's loop.
+ * Catches a new leader's log up with remote storage when it is behind the uploaded end. A tiered log restarts at that
+ * end, with the last object's producer state. A compacted log is refilled from its backup, as compaction needs all
+ * records. Transactions left open below the remote end get the outcomes that the objects show. Owned by: the context's
+ * loop.
  */
 final class RemoteCatchUp {
     private static final long RETRY_MS = 5_000;
@@ -33,7 +34,7 @@ final class RemoteCatchUp {
         this.failures = failures;
     }
 
-    /** Does nothing while an attempt is under way, or shortly after one. */
+    /** Starts an attempt, unless one is running or has just ended. */
     void begin(RemotePart replica) {
         MetadataRecord.RemoteLogRecord pointer = context.image().get().remote().log(partition.id());
         if (context.loop().clock().nowMs() < beginAtMs || !pointer.extent().hasRecords()) {

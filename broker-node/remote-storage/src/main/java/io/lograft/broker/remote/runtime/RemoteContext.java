@@ -54,7 +54,10 @@ public record RemoteContext(
         return CompletableFuture.failedFuture(new StoreException(StoreException.Kind.UNAVAILABLE, message));
     }
 
-    /** Takes an answer on the loop. The failure is null after a success; any but the store's is a bug. */
+    /**
+     * Handles a future's result on the loop. The failure is null after a success; any failure other than the store's is
+     * a bug.
+     */
     <T> void when(CompletableFuture<T> answer, BiConsumer<T, StoreException> step) {
         answer.whenComplete((value, failure) -> loop.execute(() -> {
             Throwable cause = FutureErrors.unwrap(failure);

@@ -28,7 +28,10 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Shows one {@link RemoteLog} its partition, and carries out its effects. Owned by: the context's loop. */
+/**
+ * Drives the tiered storage of one led partition: feeds snapshots of the local log to its {@link RemoteLog}, and
+ * carries out the effects. Owned by: the context's loop.
+ */
 final class RemoteLogRuntime {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteLogRuntime.class);
     private static final long WARN_AGAIN_MS = 60_000;
@@ -42,7 +45,7 @@ final class RemoteLogRuntime {
     private final Driver<RemoteEvent, RemoteEffect> driver;
     private boolean isLooking;
 
-    /** An answer came during a look, which may show the log as it was before the effect. */
+    /** True if an effect completed while a snapshot was pending, so that the snapshot may predate it. */
     private boolean isLookOutdated;
 
     private boolean isStopped;
@@ -63,7 +66,7 @@ final class RemoteLogRuntime {
                 core::on, Driver.Shell.of(this::execute), context.loop().clock()::nowMs, interceptor);
     }
 
-    /** True if it has stopped. */
+    /** Stops if this leadership has ended, and returns true if it is stopped. */
     boolean stopUnlessLed(ClusterImage image) {
         if (!partition.isLedIn(image)) {
             isStopped = true;
@@ -115,7 +118,7 @@ final class RemoteLogRuntime {
         Optional<DeletedTopicRecord> deleted =
                 Optional.ofNullable(image.remote().deletedTopics().get(topic.id()));
         String name = deleted.map(marker -> marker.topic().name()).orElse(topic.name());
-        // A replica that has not heard of the image's settings yet would let uploads go on that are turned off.
+        // A replica that has not applied the image's settings yet would continue uploads that are turned off.
         if (TierConfig.of(topic.configs()).mode() == log.tier().mode()) {
             driver.on(new RemoteEvent.Looked(
                     log,

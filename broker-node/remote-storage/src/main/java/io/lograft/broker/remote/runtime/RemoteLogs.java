@@ -19,8 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Keeps a {@link RemoteLogRuntime} for each partition that this broker leads and that uses remote storage. Owned by: the
- * context's loop, but for the public methods, which any thread may call.
+ * Creates, ticks and stops a {@link RemoteLogRuntime} for each partition that this broker leads and that uses remote
+ * storage. Owned by: the context's loop, except for the public methods, which any thread may call.
  */
 public final class RemoteLogs {
     private static final long LOOK_MS = 1_000;
@@ -71,7 +71,7 @@ public final class RemoteLogs {
         return sizeBytes;
     }
 
-    /** Of the partitions that are led here. */
+    /** Returns the upload state of each partition that this broker leads. */
     public CompletableFuture<Map<PartitionId, UploadState>> states() {
         return CompletableFuture.supplyAsync(
                 () -> {

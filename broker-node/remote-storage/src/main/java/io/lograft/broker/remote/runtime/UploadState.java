@@ -4,7 +4,7 @@ import io.lograft.broker.remote.store.WatchedStore;
 import java.util.Optional;
 
 /**
- * How a partition's uploads are doing, for operators.
+ * The delay and last failure of a partition's uploads to remote storage, for operators.
  *
  * @param overdueMs for how long an upload has been due
  * @param lastFailure in this leader epoch

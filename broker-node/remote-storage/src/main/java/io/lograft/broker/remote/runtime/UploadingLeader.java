@@ -6,7 +6,7 @@ import io.lograft.model.PartitionId;
 import java.util.Optional;
 
 /**
- * A partition that this broker leads, in one leader epoch.
+ * Identifies a partition that this broker leads and uploads to remote storage, in one leader epoch.
  *
  * @param name for messages
  */

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The uploads of all partitions, in the order of their requests. Only a few run at a time, because each holds its object
- * in memory, and they keep to the broker's rate. Owned by: the context's loop.
+ * Runs the uploads of all partitions to remote storage, in request order and within the broker's rate limit. Only a few
+ * run at a time, because each holds its object in memory. Owned by: the context's loop.
  */
 public final class Uploads {
     private static final Logger LOG = LoggerFactory.getLogger(Uploads.class);

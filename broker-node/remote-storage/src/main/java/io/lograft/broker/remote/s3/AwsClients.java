@@ -22,7 +22,7 @@ import software.amazon.awssdk.services.s3.endpoints.S3EndpointProvider;
 import software.amazon.awssdk.services.sts.StsClient;
 import software.amazon.awssdk.services.sts.StsClientBuilder;
 
-/** Builds the SDK's clients so that they depend on the broker's settings alone, and suit other stores than Amazon's. */
+/** Builds AWS SDK clients that depend only on the broker's settings, and also work with S3-compatible stores. */
 final class AwsClients {
     /** Stands in for the files in {@code ~/.aws}. */
     static final ProfileFile NO_PROFILES = ProfileFile.aggregator().build();
@@ -56,7 +56,7 @@ final class AwsClients {
                 .build();
     }
 
-    /** Each request brings its credentials. */
+    /** Builds an S3 client without credentials; each request supplies them. */
     static S3Client s3(BucketAddress bucket, SdkHttpClient http) {
         // Google's store, Ceph and older versions of MinIO refuse the SDK's checksums in trailers. All know
         // Content-MD5.

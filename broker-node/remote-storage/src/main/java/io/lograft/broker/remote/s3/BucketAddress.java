@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The part of a bucket that a URL names, and the way to it.
+ * An S3 bucket and key prefix, parsed from a URL, with the endpoint, region and source of credentials for reaching it.
  *
  * @param prefix empty, or ends with a slash
  * @param endpoint empty for Amazon's S3

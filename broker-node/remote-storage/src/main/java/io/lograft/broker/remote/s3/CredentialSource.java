@@ -18,8 +18,8 @@ import software.amazon.awssdk.services.sts.model.AssumeRoleWithWebIdentityReques
 import software.amazon.awssdk.utils.SdkAutoCloseable;
 
 /**
- * The one source of credentials that {@code remote.storage.credentials} names. If it has none, no other is tried. It is
- * first asked when a request needs it, and temporary credentials are renewed before they expire.
+ * Provides S3 credentials from the one source that {@code remote.storage.credentials} names, with no fallback. They are
+ * fetched on first use, and temporary ones are renewed before they expire.
  */
 record CredentialSource(AwsCredentialsProvider provider, List<SdkAutoCloseable> resources) implements AutoCloseable {
     private static final String FILE = "file:";

@@ -19,8 +19,9 @@ import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.core.exception.SdkClientException;
 
 /**
- * Credentials in a file, or in a directory with a file for each value, as Kubernetes mounts a secret. They are read for
- * each request, which costs little beside the request, so new keys count at once. No message quotes the content.
+ * Reads S3 credentials from a file, or from a directory with one file per value, as Kubernetes mounts a secret. They
+ * are reread for each request, which is comparatively cheap, so rotated keys apply at once. No error message quotes the
+ * content.
  */
 record KeyFile(Path path) implements AwsCredentialsProvider {
     private static final int BYTES_MAX = 64 << 10;

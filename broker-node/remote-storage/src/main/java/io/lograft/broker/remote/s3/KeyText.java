@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import software.amazon.awssdk.core.exception.SdkClientException;
 
 /**
- * Finds credentials in the forms in which tools hand them out: AWS's file of profiles, variables of a shell, properties,
- * JSON, the CSV file of AWS's console, or one line {@code ID:SECRET}.
+ * Parses S3 credentials from the formats that tools produce: an AWS profile file, shell variables, properties, JSON,
+ * the AWS console's CSV file, or one line {@code ID:SECRET}.
  */
 final class KeyText {
     /** The parts of credentials. */
@@ -90,7 +90,7 @@ final class KeyText {
         }
     }
 
-    /** Those of the default profile, or of the only one that has any. */
+    /** Returns the credentials of the default profile, or of the only profile that has any. */
     private static Map<Part, String> fromAssignments(List<String> lines) {
         Map<String, Map<Part, String>> profiles = new HashMap<>();
         String profile = DEFAULT_PROFILE;

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.List;
 
-/** The remaining bytes of several buffers as one stream, without a copy of them. Leaves the buffers as they are. */
+/** An input stream over the remaining bytes of several buffers. It neither copies them nor changes their positions. */
 final class PartsStream extends InputStream {
     private final Iterator<ByteBuffer> rest;
     private ByteBuffer current = ByteBuffer.allocate(0);

@@ -17,7 +17,7 @@ import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 
-/** Says in one line why a call failed, and which setting to look at. */
+/** Turns a failed S3 call into a one-line message with the cause and the setting to check. */
 final class S3Failures {
 
     private static final int QUOTE_LENGTH_MAX = 500;
@@ -26,7 +26,11 @@ final class S3Failures {
 
     private S3Failures() {}
 
-    /** @param permission what the call needs, as a policy names it */
+    /**
+     * Explains a failed call, with secrets redacted.
+     *
+     * @param permission the IAM permission that the call needs
+     */
     static String explain(RuntimeException failure, BucketAddress bucket, String permission, AwsCredentials used) {
         String reason = failure instanceof AwsServiceException refusal && refusal.awsErrorDetails() != null
                 ? refused(refusal, bucket, permission)
@@ -125,7 +129,7 @@ final class S3Failures {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(CAUSES_MAX);
     }
 
-    /** A store may quote the request in its answer. */
+    /** Hides the secret key and session token, because a store may quote the request in its response. */
     private static String without(AwsCredentials used, String text) {
         String rest = text.replace(used.secretAccessKey(), "[hidden]");
         return used instanceof AwsSessionCredentials session ? rest.replace(session.sessionToken(), "[hidden]") : rest;

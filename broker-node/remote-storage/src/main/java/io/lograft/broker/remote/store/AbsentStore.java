@@ -3,7 +3,7 @@ package io.lograft.broker.remote.store;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Stands for the store of a broker that has none: every call fails with the reason. */
+/** A placeholder for a broker that has no object store. Every call fails with the reason. */
 public record AbsentStore(String reason) implements ObjectStore {
     @Override
     public void put(String key, List<ByteBuffer> parts) throws StoreException {

@@ -1,8 +1,8 @@
 package io.lograft.broker.remote.store;
 
 /**
- * Spaces the transfers of one direction, so that they keep to a rate. A transfer begins when those before it have had
- * their time, and an idle time earns no credit. Safe for use by several threads.
+ * Limits the byte rate of either uploads to or downloads from remote storage. Each transfer is delayed until the
+ * earlier ones have had their time, and idle time allows no burst. Thread-safe.
  */
 public final class BytePace {
     private final double bytesPerSecond;

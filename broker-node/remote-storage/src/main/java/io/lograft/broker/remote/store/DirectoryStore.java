@@ -18,8 +18,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Keeps each object as a file below a directory, for trials and shared disks. A file is written under another name and
- * then renamed. One that a crash leaves under that name is listed, so that it is swept like an upload that failed.
+ * An object store in a local or shared directory, with one file per object. A file is written under a temporary name
+ * and then renamed. One that a crash leaves under that name is listed, so that it is deleted like a failed upload.
  */
 public final class DirectoryStore implements ObjectStore {
     /** Follows the key in the name of a file that is being written. */
@@ -38,7 +38,7 @@ public final class DirectoryStore implements ObjectStore {
         this(root, MountCheck.NONE);
     }
 
-    /** For a broker, which knows what the directory must hold. */
+    /** Creates a broker's store, which checks that the directory's disk is mounted. */
     public DirectoryStore(Path root, MountCheck mount) {
         this.mount = mount;
         this.root = root.toAbsolutePath().normalize();

@@ -10,16 +10,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells a store's directory from the mount point that stays behind without its disk. What is written there would be
- * hidden once the disk is back. The evidence is what the store is known to hold, so the store needs no marker:
+ * Detects that the directory of a {@link DirectoryStore} is a bare mount point without its disk. Files written there
+ * would be hidden once the disk is back. It checks for known content, so the store needs no marker file:
  *
  * <ul>
- *   <li>If the metadata name manifests, the directory of at least one must exist.
+ *   <li>If the metadata references manifests, the directory of at least one must exist.
  *   <li>Before the first upload, the store must not be empty if this broker has seen the cluster's backups in it, of
- *       which some always stay. The broker remembers that in its log directories.
+ *       which some always stay. The broker records that in its log directories.
  * </ul>
  *
- * <p>Safe for use by several threads.
+ * <p>Thread-safe.
  */
 public final class MountCheck {
     /** The file in a log directory that names the store which this broker has seen in use. */

@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * A bucket, or the part of one below a prefix. Keys are relative to that prefix, and have slashes between their parts.
- * Calls block, end within a time limit, and are not retried. Safe for use by several threads.
+ * A blocking interface to an object store: a bucket, or the part of one below a prefix. Keys are relative to that
+ * prefix, and separated by slashes. Calls have a timeout, and are not retried. Thread-safe.
  */
 public interface ObjectStore extends AutoCloseable {
     /** The most keys that one call lists or deletes. */
@@ -20,7 +20,7 @@ public interface ObjectStore extends AutoCloseable {
      */
     void put(String key, List<ByteBuffer> parts) throws StoreException;
 
-    /** A whole object. */
+    /** Reads a whole object. */
     byte[] get(String key) throws StoreException;
 
     /** A range of at least one byte. The result is shorter, or empty, if the object ends before the range does. */

@@ -26,7 +26,7 @@ public record S3Access(
     public static final String SCHEME = "s3://";
     public static final S3Access NONE = new S3Access(Optional.empty(), Optional.empty(), Optional.empty());
 
-    /** With the bucket in the path, and without a proxy. */
+    /** Uses path-style addressing and no proxy. */
     public S3Access(Optional<String> endpoint, Optional<String> region, Optional<String> credentials) {
         this(endpoint, region, credentials, false, Optional.empty());
     }

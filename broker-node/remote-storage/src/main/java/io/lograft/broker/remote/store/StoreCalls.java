@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The calls of an {@link ObjectStore} for those who must not wait. Each future completes in the end, on any thread, and
- * fails with a {@link StoreException}. Safe for use by several threads.
+ * A non-blocking interface to an {@link ObjectStore}. Each future eventually completes, on any thread; a failure is a
+ * {@link StoreException}. Thread-safe.
  */
 public interface StoreCalls {
-    /** Turns an answer of the store into a value, or finds it damaged. */
+    /** Decodes downloaded bytes, or reports them as damaged. */
     interface Decoder<T> {
         T decode(byte[] bytes) throws StoreException;
 

@@ -3,8 +3,9 @@ package io.lograft.broker.remote.store;
 import io.lograft.model.FutureErrors;
 
 /**
- * Remote storage has failed, or holds something else than expected. It is no {@code IOException}, because that would
- * blame the local disk. The message is one line that names the object or the setting.
+ * Signals that the object store is unavailable, or that an object is missing or damaged. It is not an
+ * {@code IOException}, which would be blamed on the local disk. The message is one line that names the object or the
+ * setting.
  */
 public final class StoreException extends Exception {
     private static final long serialVersionUID = 1;

@@ -11,7 +11,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
-/** Runs the calls of a store on threads that may block. The callers limit how many calls wait for a thread. */
+/**
+ * Makes a blocking object store asynchronous by running its calls on an executor, and records their metrics. The
+ * callers limit how many calls are queued.
+ */
 public record ThreadedStoreCalls(ObjectStore store, Executor threads, Counts counts) implements StoreCalls {
     /** The kinds of call. */
     public enum Operation {
@@ -21,7 +24,7 @@ public record ThreadedStoreCalls(ObjectStore store, Executor threads, Counts cou
         DELETE
     }
 
-    /** What was asked of a store, for metrics. */
+    /** Request counts, bytes and latencies, for metrics. */
     public static final class Counts {
         private final Map<Operation, LongAdder> requests = forEachOperation(LongAdder::new);
         private final Map<Operation, LongAdder> failures = forEachOperation(LongAdder::new);
@@ -45,7 +48,7 @@ public record ThreadedStoreCalls(ObjectStore store, Executor threads, Counts cou
             return failures.get(operation).sum();
         }
 
-        /** Without the wait for a thread. */
+        /** Returns the latencies, excluding the wait for a thread. */
         public TimeHistogram times(Operation operation) {
             return times.get(operation);
         }

@@ -8,8 +8,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Remembers the failures of a store for operators. The store counts as failing while its writes or its reads keep
- * failing. Listings and deletions do not count, because no record depends on them. Safe for use by several threads.
+ * Wraps an object store, and tracks its failures for operators. The store counts as failing while its writes or its
+ * reads keep failing. Listings and deletions do not count, because no record depends on them. Thread-safe.
  */
 public final class WatchedStore implements ObjectStore {
     /** Every store fails a request now and then. */
@@ -54,7 +54,7 @@ public final class WatchedStore implements ObjectStore {
         return lastFailure;
     }
 
-    /** Empty unless the store is failing now. */
+    /** Returns since when the store has been failing, or empty if it is not. */
     public synchronized OptionalLong failingSinceMs() {
         long nowMs = wallMs.getAsLong();
         return Stream.of(writes, reads)

@@ -1,6 +1,7 @@
 /**
- * The way to remote storage. {@link io.lograft.broker.remote.store.ObjectStore} is the port that each kind of store
- * implements, and {@link io.lograft.broker.remote.store.StoreCalls} is how the broker's loops use one without waiting.
+ * The object store abstraction for remote storage. Each kind of store implements the blocking
+ * {@link io.lograft.broker.remote.store.ObjectStore}, and event loops call it through
+ * {@link io.lograft.broker.remote.store.StoreCalls}.
  *
  * <p>Threading: all classes are safe for use by several threads.
  *

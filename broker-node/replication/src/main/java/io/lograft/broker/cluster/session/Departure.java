@@ -6,13 +6,13 @@ import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 
-/** Whether a broker that is to stop had better wait, and whether it is done with its leaderships. Pure. */
+/** Decides when a stopping broker may start to drain, and when it has given up its leaderships. Pure. */
 final class Departure {
     private Departure() {}
 
     /**
-     * True where some partition would have too few in-sync replicas without this broker, and a live one is on the way:
-     * one that was restarted a moment ago and has not caught up yet. No client could write to it until it has.
+     * Returns true if a partition would have too few in-sync replicas without this broker, while a live replica is
+     * still catching up, for example after a restart. Writes would fail until it has caught up.
      */
     static boolean isTooSoon(ClusterImage image, BrokerId self) {
         for (TopicImage topic : image.hostedTopics()) {
@@ -38,7 +38,10 @@ final class Departure {
                                 .isPresent()));
     }
 
-    /** Added replicas of a reassignment do not count: they may take for hours. */
+    /**
+     * Returns true if an available replica is outside the ISR. Ignores replicas added by a reassignment, which may take
+     * hours.
+     */
     private static boolean isJoined(ClusterImage image, PartitionImage partition) {
         return partition.formerReplicas().stream()
                 .filter(replica -> !partition.isr().contains(replica.broker()))

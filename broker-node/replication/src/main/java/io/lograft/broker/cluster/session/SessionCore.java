@@ -9,23 +9,24 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * A broker's session with the controller. A broken stream is followed by another, which resumes the registration.
+ * The state machine of a broker's session with the controller. If the stream breaks, a new one resumes the
+ * registration.
  *
  * <pre>
  * state            when                                      then
  * SEEKING          a voter names the controller              OPENING
  * OPENING          the registration is accepted              ACTIVE
- * OPENING, ACTIVE  the stream ends, or is silent too long    SEEKING, with growing pauses
+ * OPENING, ACTIVE  the stream ends, or is silent too long    SEEKING, with growing backoff
  *                  the registration is outdated              SEEKING, as a new process
  *                  the id is taken, or of another cluster    ENDED
  * any              the broker stops                          ENDED
  * </pre>
  *
- * While ACTIVE, the broker asks to be let in whenever the metadata show it fenced, until it drains.
+ * <p>While ACTIVE, the broker requests unfencing whenever the metadata shows it fenced, until it drains.
  *
- * <p>More lost replicas than one command holds are reported in parts, each under an interim registration. Such a
- * registration has no log directory, so no partition counts on the broker's other replicas meanwhile. If the process
- * dies in between, the next one finds the rest as this one did.
+ * <p>If the lost replicas do not fit into one command, they are reported in parts, each under an interim registration.
+ * Such a registration has no log directory, so no partition relies on the broker's other replicas meanwhile. After a
+ * crash in between, the next process finds the remaining losses again.
  *
  * <p>Owned by: metadata loop.
  */
@@ -41,7 +42,7 @@ public final class SessionCore {
         ENDED
     }
 
-    /** The broker's aim under its present registration. */
+    /** The broker's goal under its current registration. */
     private enum Aim {
         PREPARE,
         TAKE_PART,
@@ -61,7 +62,7 @@ public final class SessionCore {
     private long brokerEpoch;
 
     private List<LostReplica> unreported = List.of();
-    /** The request that the aim calls for is on the present stream. */
+    /** Whether the request for the current goal has been sent on the current stream. */
     private boolean isRequestSent;
 
     private boolean isDrainOverdue;
@@ -138,7 +139,10 @@ public final class SessionCore {
         }
     }
 
-    /** The late registration of a dead process opens no session, so the controller does not end this one by itself. */
+    /**
+     * Drops the stream if the image shows a newer registration. The controller would not end this session itself,
+     * because a dead process's late registration opens no session.
+     */
     private void imageChanged(ClusterImage newer, List<SessionEffect> effects) {
         image = newer;
         if (state == State.ACTIVE
@@ -184,13 +188,15 @@ public final class SessionCore {
         state = State.ENDED;
     }
 
-    // ---- the aim
+    // ---- the goal
 
     private boolean isLeaving() {
         return aim == Aim.DRAIN || aim == Aim.STOP;
     }
 
-    /** A list that was made for a former registration may lack the loss that has ended it. */
+    /**
+     * Prepares the unfence request. Ignores a list from an earlier registration, which may lack the loss that ended it.
+     */
     private void unfenceWanted(SessionEvent.UnfenceWanted wanted, List<SessionEffect> effects) {
         if (isLeaving() || wanted.brokerEpoch() != brokerEpoch) {
             return;

@@ -6,12 +6,12 @@ import io.lograft.model.FailedResult;
 import io.lograft.model.Failure;
 import java.util.List;
 
-/** An output of {@link SessionCore}. */
+/** An output of {@link SessionCore}, the state machine of a broker's session with the controller. */
 public sealed interface SessionEffect {
-    /** Concerns the stream to the controller. */
+    /** An effect on the stream to the controller. */
     sealed interface OnStream extends SessionEffect {}
 
-    /** Tells the rest of the broker. */
+    /** A notification for the rest of the broker. */
     sealed interface ToBroker extends SessionEffect {}
 
     /** Ask the voters for the controller. */
@@ -34,13 +34,13 @@ public sealed interface SessionEffect {
     /** Send a heartbeat, unless the stream is full. */
     record SendHeartbeat() implements OnStream {}
 
-    /** Ask to be let in. */
+    /** Request to be unfenced. */
     record SendUnfence(List<LostReplica> lost) implements OnStream {}
 
     /** Ask that other brokers take over all leaderships. */
     record SendDrain() implements OnStream {}
 
-    /** Give the stream up. */
+    /** Cancel the stream. */
     record Cancel(String reason) implements OnStream {}
 
     /** The broker is registered. */

@@ -8,7 +8,7 @@ import io.lograft.model.FailedResult;
 import io.lograft.model.Failure;
 import java.util.List;
 
-/** An input of {@link SessionCore}. */
+/** An input of {@link SessionCore}, the state machine of a broker's session with the controller. */
 public sealed interface SessionEvent {
     /** It is time for this round of the search; the first is 0. */
     record SeekDue(long round) implements SessionEvent {}
@@ -28,7 +28,7 @@ public sealed interface SessionEvent {
     /** The broker has newer metadata. */
     record ImageChanged(ClusterImage image) implements SessionEvent {}
 
-    /** The stream has ended, or has brought a message that makes no sense. */
+    /** The stream has ended, or delivered an invalid message. */
     record StreamFailed(Failure failure) implements SessionEvent, FailedResult {
         public StreamFailed(ErrorCode code, String message) {
             this(new Failure(code, message));
@@ -38,16 +38,16 @@ public sealed interface SessionEvent {
     /** The heartbeat interval has passed. */
     record HeartbeatDue() implements SessionEvent {}
 
-    /** The broker is ready to take part under this registration, but cannot vouch for these replicas. */
+    /** The broker is ready to be unfenced under this epoch, but these replicas may lack records. */
     record UnfenceWanted(long brokerEpoch, List<LostReplica> lost) implements SessionEvent {}
 
     /** The controller keeps the broker fenced for now. */
     record UnfenceRefused(long retryAfterMs) implements SessionEvent {}
 
-    /** The pause after {@link UnfenceRefused} is over. */
+    /** The backoff after {@link UnfenceRefused} has elapsed. */
     record UnfenceDue() implements SessionEvent {}
 
-    /** The broker no longer has all replicas that its registration stands for. */
+    /** The broker has lost a replica since it registered. */
     record RegistrationOutdated(String reason) implements SessionEvent {}
 
     /** The broker is about to stop. */

@@ -4,18 +4,22 @@ import io.lograft.model.PartitionId;
 import java.util.Optional;
 
 /**
- * Files under a partition's name on which no replica runs.
+ * A partition's files in a log directory on which no replica is running, such as a log just recovered or one awaiting
+ * deletion.
  *
- * @param id empty where the files do not say whose they are
+ * @param id empty if the files lack a topic id
  */
 public record IdleFiles(Optional<PartitionId> id, Condition condition) {
     /** The state of the files. */
     public enum Condition {
-        /** A whole log. */
+        /** The log is intact. */
         RECOVERED,
-        /** Lost: the broker reports that before it is let in, and an empty log takes their place once there is a leader. */
+        /**
+         * The replica is lost. The broker reports that before it is unfenced, and replaces the files with an empty log
+         * once there is a leader.
+         */
         DAMAGED,
-        /** Cannot be opened, and may be whole all the same. */
+        /** The files cannot be opened, but may be intact. */
         UNREADABLE,
         DELETING,
         /** The deletion failed, and is tried again. */
@@ -27,7 +31,9 @@ public record IdleFiles(Optional<PartitionId> id, Condition condition) {
         return condition == Condition.DELETING || condition == Condition.UNDELETED;
     }
 
-    /** Damage that a start would miss after a clean stop. A missing topic id is found by every start. */
+    /**
+     * Returns true for damage that startup would miss after a clean shutdown. A missing topic id is always detected.
+     */
     boolean needRecovery() {
         return condition != Condition.RECOVERED && (condition != Condition.DAMAGED || id.isPresent());
     }

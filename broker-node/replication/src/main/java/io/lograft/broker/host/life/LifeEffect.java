@@ -4,9 +4,9 @@ import io.lograft.broker.replica.runtime.ReplicaSpec;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 
-/** An output of {@link ReplicaLife}. */
+/** An action that {@link ReplicaLife} requests for a local replica, such as opening or deleting its log. */
 public sealed interface LifeEffect {
-    /** Is executed by a log directory, in the order of emission. */
+    /** An effect that a log directory executes, in the order of emission. */
     sealed interface InDirectory extends LifeEffect {
         Place place();
     }
@@ -38,7 +38,7 @@ public sealed interface LifeEffect {
     /** Wait until the disk has room. */
     record AwaitRoom(Place place) implements InDirectory {}
 
-    /** Have the metadata name a directory for the replica. */
+    /** Choose a log directory for the replica, and record it in the metadata. */
     record Choose(PartitionId id) implements LifeEffect {}
 
     /** Wait some seconds, in which an operator may fix the files. */

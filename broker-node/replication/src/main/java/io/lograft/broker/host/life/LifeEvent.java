@@ -7,25 +7,29 @@ import io.lograft.model.TopicPartition;
 import java.util.Map;
 import java.util.Optional;
 
-/** An input of {@link ReplicaLife}. */
+/**
+ * An input of {@link ReplicaLife}: a metadata change for a local replica, or the outcome of an operation on its files.
+ */
 public sealed interface LifeEvent {
-    /** The start found files under this name, or they got it; {@code id} is empty where they do not say whose they are. */
+    /**
+     * Files were found under this name at startup, or were renamed to it. {@code id} is empty if they lack a topic id.
+     */
     record Found(DirectoryId directory, Optional<PartitionId> id, IdleFiles.Condition condition) implements LifeEvent {}
 
-    /** The broker is let in, and the metadata have exactly these replicas here. */
+    /** The broker is unfenced, and the metadata assigns exactly these replicas to it. */
     record Admitted(Map<PartitionId, DirectoryId> replicas) implements LifeEvent {}
 
-    /** The metadata want the replica to run like this; the directory may be unassigned. */
+    /** The metadata assigns the replica to this broker with this specification. The directory may be unassigned. */
     record Wanted(ReplicaSpec spec, DirectoryId directory) implements LifeEvent {
         Place place() {
             return new Place(spec.id(), directory);
         }
     }
 
-    /** The metadata no longer have the replica here. */
+    /** The replica is no longer assigned to this broker. */
     record Unwanted(PartitionId id) implements LifeEvent {}
 
-    /** The controller is being asked to name this directory. */
+    /** The assignment of this directory is being sent to the controller. */
     record Chosen(Place place) implements LifeEvent {}
 
     /** The request for the chosen directory is over, and the metadata have had time to show it. */
@@ -60,7 +64,10 @@ public sealed interface LifeEvent {
     record Damaged(PartitionId id, String message, boolean isPartlyReadable, boolean canBeSpared)
             implements LifeEvent {}
 
-    /** The outcome of {@link LifeEffect.Halt}: the replica has followed under this registration at the latest. */
+    /**
+     * The outcome of {@link LifeEffect.Halt}, with the newest broker epoch under which the replica may have followed a
+     * leader.
+     */
     record Halted(long brokerEpoch) implements LifeEvent {}
 
     /** The outcome of {@link LifeEffect.Stop}. */
@@ -78,9 +85,9 @@ public sealed interface LifeEvent {
     /** The broker's metadata show the outcome of the move. */
     record MoveEnded() implements LifeEvent {}
 
-    /** A replica that {@link ReplicaLife#awaitsName} may take its files to this one. */
+    /** This name is reserved for a replica that {@link ReplicaLife#awaitsName}, so its files may be renamed. */
     record NameReserved(TopicPartition name) implements LifeEvent {}
 
-    /** {@link LifeEffect.Rename} succeeded, so the replica belongs to another life. */
+    /** {@link LifeEffect.Rename} succeeded, so the replica now belongs to the lifecycle of its new name. */
     record Renamed() implements LifeEvent {}
 }

@@ -3,5 +3,8 @@ package io.lograft.broker.host.life;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.model.PartitionId;
 
-/** A replica in a log directory. Its files lie under the partition's name, which outlives the topic's id. */
+/**
+ * Identifies a replica by partition id and log directory. Its files are stored under the partition's name, which a
+ * later topic may reuse.
+ */
 public record Place(PartitionId id, DirectoryId directory) {}

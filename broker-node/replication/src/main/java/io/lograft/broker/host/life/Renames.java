@@ -15,24 +15,23 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Takes each replica to the {@link ReplicaLife} of its topic's present name. The name changes when a topic is sealed or
- * restored, and a broker that was away may find that several topics have exchanged theirs.
+ * Plans the renaming of local replicas when their topic is sealed or restored, and routes each to the
+ * {@link ReplicaLife} of its new name. A broker that was down may find that several topics have swapped names.
  *
- * <p>A replica has one home, and gets a name only once the former replica of that name has moved out. If the name is
- * taken, it waits under its sealed name, which no other topic can have. So no two replicas wait for each other. Owned by:
- * metadata loop.
+ * <p>A replica has one name at a time, and gets a name only after the previous holder has released it. Meanwhile it
+ * waits under its sealed name, which no other topic can have. So replicas cannot deadlock. Owned by: metadata loop.
  */
 public final class Renames {
-    /** An event for the life of a name. */
+    /** An event for the lifecycle of a partition name. */
     public record Step(TopicPartition name, LifeEvent event) {}
 
     private final Function<TopicPartition, Optional<ReplicaLife>> lives;
     private final Map<PartitionId, TopicPartition> homes = new HashMap<>();
-    /** What the life of the right name has not been told yet. */
+    /** The events not yet delivered to the lifecycle of the replica's new name. */
     private final Map<PartitionId, LifeEvent.Wanted> untold = new HashMap<>();
     /** The names that files are about to get. */
     private final Set<TopicPartition> reserved = new HashSet<>();
-    /** The replicas that a change in the life of a name may concern. */
+    /** The replicas to check again when the lifecycle of a name changes. */
     private final Map<TopicPartition, Set<PartitionId>> waiting = new HashMap<>();
 
     private final SequencedSet<PartitionId> due = new LinkedHashSet<>();
@@ -41,7 +40,7 @@ public final class Renames {
         this.lives = lives;
     }
 
-    /** After a start, the files under this name that the metadata do not claim are being deleted. */
+    /** Records which replicas have files under this name after startup, once unclaimed files are being deleted. */
     public void admitted(TopicPartition name) {
         life(name).remains().forEach(id -> homes.putIfAbsent(id, name));
         life(name).residents().forEach(id -> homes.put(id, name));
@@ -52,14 +51,14 @@ public final class Renames {
         due.add(wanted.spec().id());
     }
 
-    /** The metadata no longer have the replica here. Returns the name of the life that has to hear of that. */
+    /** Records that a replica is no longer assigned here. Returns the name of the lifecycle to notify. */
     public Optional<TopicPartition> removed(PartitionId id) {
         untold.remove(id);
         due.add(id);
         return Optional.ofNullable(homes.get(id));
     }
 
-    /** Returns the steps that hand the files over to the life of their new name. */
+    /** Returns the steps that transfer renamed files to the lifecycle of their new name. */
     public List<Step> renamed(TopicPartition from, LifeEffect.Rename done) {
         PartitionId id = done.place().id();
         homes.put(id, done.to());
@@ -78,12 +77,12 @@ public final class Renames {
         changed(name);
     }
 
-    /** The life of this name has taken an event. */
+    /** Wakes the replicas that wait for this name, after its lifecycle has handled an event. */
     public void changed(TopicPartition name) {
         Optional.ofNullable(waiting.remove(name)).ifPresent(due::addAll);
     }
 
-    /** Each step has to be taken before the next is asked for. */
+    /** Returns the next step, if any. The caller must run it before calling again. */
     public Optional<Step> next() {
         Optional<Step> step = Optional.empty();
         while (step.isEmpty() && !due.isEmpty()) {

@@ -15,8 +15,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The life of this broker's replica of one partition name, through all log directories and all topics of that name. A
- * replica is "displaced" when the metadata drop it, or want another topic id or directory.
+ * The state machine that opens, moves, renames and deletes this broker's replica of one partition name. It covers all
+ * log directories, and all topics that have had the name. A replica is "displaced" when the metadata drops it, or
+ * assigns another topic id or directory.
  *
  * <pre>
  * state             when                                    then
@@ -24,27 +25,27 @@ import java.util.stream.Stream;
  *                   wanted, no old files in the way         OPENING
  *                   wanted, damaged files, no leader        KEPT_DAMAGED
  * KEPT_DAMAGED      the partition has a leader              LEAVING
- * CHOOSING          the metadata name a directory           IDLE
+ * CHOOSING          the metadata assigns a directory        IDLE
  * OPENING           the log is open                         RUNNING
  *                   no room | bad files | failed directory  WAITING_FOR_ROOM | UNUSABLE | OFFLINE
  * WAITING_FOR_ROOM  the disk has room                       OPENING
  * UNUSABLE          every few seconds, or new metadata      OPENING
  * RUNNING           a move closes the log                   MOVING
  * MOVING            the outcome is known                    OPENING, or LEAVING if displaced
- * RUNNING, UNUSABLE damaged, and can be spared              HALTING
+ * RUNNING, UNUSABLE damaged, a live peer has all records    HALTING
  * HALTING           the replica refuses all work            GIVEN_UP; the broker registers again
- * GIVEN_UP          in neither set under a later epoch      LEAVING
+ * GIVEN_UP          later epoch, not in sync or eligible    LEAVING
  * instead of OPENING, if its topic has another name now     MISNAMED
  * MISNAMED, RUNNING a name is reserved for it               RENAMING; also from KEPT_DAMAGED and OFFLINE
  * RENAMING          the files have that name                IDLE; a failure counts as one of OPENING
  * LEAVING           the replica has stopped                 IDLE; its files are deleted, or set aside if damaged
  * </pre>
  *
- * A displaced replica goes to LEAVING as soon as no operation is under way. Files on which no replica runs, such as
- * recovered or damaged logs after a start, are {@link IdleFiles}. Owned by: metadata loop.
+ * <p>A displaced replica goes to LEAVING as soon as no operation is in flight. Files on which no replica runs, such as
+ * recovered or damaged logs after startup, are {@link IdleFiles}. Owned by: metadata loop.
  */
 public final class ReplicaLife {
-    /** A row of the table. */
+    /** The states of the transition table in the class comment. */
     public enum State {
         IDLE,
         KEPT_DAMAGED,
@@ -69,10 +70,12 @@ public final class ReplicaLife {
     private Place place;
     /** Null while the metadata have no replica of this name here. */
     private LifeEvent.Wanted wanted;
-    /** The metadata have dropped the replica at {@link #place}; it does not go on even if they bring it back. */
+    /**
+     * Whether the metadata has dropped the replica at {@link #place}. It is then stopped even if it is assigned again.
+     */
     private boolean isDropped;
 
-    /** Found while MOVING, and judged once the replica runs again; null for none. */
+    /** Damage found while MOVING, to be handled once the replica runs again; null for none. */
     private LifeEvent.Damaged deferredDamage;
 
     /** Damaged files that make way for an empty log; null for none. */
@@ -173,7 +176,10 @@ public final class ReplicaLife {
         deleteIdle(id, place, effects);
     }
 
-    /** The metadata may have dropped a replica while its files waited for a name, or were getting this one. */
+    /**
+     * Deletes a replica's inactive files, except at {@code spared}. The metadata may have dropped it during a pending
+     * rename.
+     */
     private void deleteIdle(PartitionId id, Place spared, List<LifeEffect> effects) {
         new LinkedHashMap<>(idleFiles).forEach((directory, files) -> {
             Place found = new Place(id, directory);
@@ -193,9 +199,12 @@ public final class ReplicaLife {
         return isDropped || !wanted.place().equals(place);
     }
 
-    // ---- the beginning
+    // ---- opening
 
-    /** A log is made only where the metadata name it, so that one in a lost directory is never taken for a new one. */
+    /**
+     * Starts the wanted replica. A log is created only after the metadata assigns its directory, so that a log in a
+     * lost directory is never mistaken for a new one.
+     */
     private void begin(List<LifeEffect> effects) {
         if (wanted == null) {
             return;
@@ -212,7 +221,10 @@ public final class ReplicaLife {
         }
     }
 
-    /** Without a leader nothing can refill the replica, and its files may be the last that an operator can rescue. */
+    /**
+     * Replaces damaged files if there is a leader. Otherwise keeps them: nothing can refill the replica, and they may
+     * be the last copy to rescue.
+     */
     private void replaceOnceThereIsALeader(List<LifeEffect> effects) {
         replaced = wanted.place();
         if (hasLeader()) {
@@ -232,8 +244,9 @@ public final class ReplicaLife {
     }
 
     /**
-     * A restored topic has the id of the deleted one. If the metadata named a directory while the old log is still in
-     * it, a broker that is killed then would open that log, with the records that the restore has cut off.
+     * Chooses a directory once the replica's old files are gone. A restored topic has the deleted topic's id. If its
+     * directory were assigned earlier, a broker that crashed would reopen the old log, with records that the restore
+     * has cut off.
      */
     private void chooseOnceNothingIsLeft(List<LifeEffect> effects) {
         Optional<PartitionId> id = Optional.of(wanted.spec().id());
@@ -309,7 +322,7 @@ public final class ReplicaLife {
         }
     }
 
-    // ---- another name
+    // ---- renaming
 
     private boolean isMisnamed() {
         return !wanted.spec().name().equals(name);
@@ -330,7 +343,10 @@ public final class ReplicaLife {
 
     // ---- damage
 
-    /** A damaged replica is better than none. A process that dies before it reports the loss finds the damage again. */
+    /**
+     * Halts a damaged replica, unless no other live broker has all committed records. After a crash before the loss is
+     * reported, the damage is found again.
+     */
     private void damaged(LifeEvent.Damaged damage, List<LifeEffect> effects) {
         if (state == State.MOVING) {
             deferredDamage = damage;
@@ -356,7 +372,10 @@ public final class ReplicaLife {
         effects.add(new LifeEffect.RegisterAgain());
     }
 
-    /** A leader's knowledge of the replica, and its proposals, are bound to the broker epoch and are void with it. */
+    /**
+     * Recreates a lost replica once it is expendable under a new broker epoch. That epoch invalidates the leader's
+     * state and ISR proposals for it.
+     */
     private void replaceIfForgotten(List<LifeEffect> effects) {
         if (isDisplaced()) {
             leave(effects);
@@ -371,7 +390,7 @@ public final class ReplicaLife {
         }
     }
 
-    // ---- the end
+    // ---- removal
 
     private void leave(List<LifeEffect> effects) {
         state = State.LEAVING;
@@ -391,7 +410,10 @@ public final class ReplicaLife {
         deferredDamage = null;
     }
 
-    /** A leader that is to refill a damaged replica may be dead, and not fenced yet. So those files are set aside. */
+    /**
+     * Deletes files, or sets them aside if they are damaged and being replaced: the leader that should refill them may
+     * be dead but not yet fenced.
+     */
     private void delete(Place files, List<LifeEffect> effects) {
         idleFiles.put(files.directory(), new IdleFiles(Optional.of(files.id()), Condition.DELETING));
         boolean isKept =
@@ -453,7 +475,7 @@ public final class ReplicaLife {
         return state;
     }
 
-    /** Empty while IDLE. */
+    /** Returns the replica's location, or empty while IDLE. */
     public Optional<Place> place() {
         return Optional.ofNullable(place);
     }
@@ -485,7 +507,7 @@ public final class ReplicaLife {
         return newest.equals(wanted);
     }
 
-    /** The replicas that are wanted here, or whose files wait here for them. */
+    /** Returns the replicas that are assigned under this name, or have files under it that are not being deleted. */
     List<PartitionId> residents() {
         return Stream.concat(
                         spec().map(ReplicaSpec::id).stream(),
@@ -495,7 +517,7 @@ public final class ReplicaLife {
                 .toList();
     }
 
-    /** The replicas of which anything is left under this name. */
+    /** Returns the replicas that still have a location or any files under this name. */
     List<PartitionId> remains() {
         return Stream.concat(
                         place().map(Place::id).stream(),
@@ -522,7 +544,7 @@ public final class ReplicaLife {
         return !isUnsound && (files == null || !files.needRecovery());
     }
 
-    /** True where nothing is left to remember. */
+    /** Returns true if there is no replica and no files, so that this lifecycle can be discarded. */
     public boolean isOver() {
         return state == State.IDLE && idleFiles.isEmpty();
     }

@@ -5,9 +5,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Gives the scrub some time to overwrite a damaged place that a reader has met, before the replica is given up for it. The
- * other replicas may be damaged in other places, and then only this one has those records. If readers still fail there after
- * that time, the repair has not worked, and they must not wait any longer. Pure.
+ * Gives the scrub a grace period to repair damage that a reader has found, before the replica is declared lost. The
+ * replica is worth keeping, because the others may be damaged at other offsets. If reads still fail after the grace
+ * period, the repair has not worked and readers must not wait longer. Pure.
  */
 public final class RepairChances {
     static final long CHANCE_MS = 30_000;
@@ -16,7 +16,7 @@ public final class RepairChances {
 
     static final int PLACES_MAX = 1_000;
 
-    /** How far the chance of a place is. */
+    /** The phase of the grace period for a damaged offset. */
     public enum Chance {
         BEGINS,
         LASTS,

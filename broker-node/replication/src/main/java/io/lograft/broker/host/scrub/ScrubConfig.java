@@ -1,10 +1,10 @@
 package io.lograft.broker.host.scrub;
 
 /**
- * The pace of the scrub in each log directory.
+ * The rate limit and interval of the scrub, which verifies each log directory in the background.
  *
- * @param bytesPerSecond 0 turns the scrub off
- * @param intervalMs from the beginning of one pass to that of the next
+ * @param bytesPerSecond 0 disables the scrub
+ * @param intervalMs the time from the start of one pass to the start of the next
  */
 public record ScrubConfig(long bytesPerSecond, long intervalMs) {
     public static final ScrubConfig OFF = new ScrubConfig(0, Long.MAX_VALUE);
@@ -14,7 +14,7 @@ public record ScrubConfig(long bytesPerSecond, long intervalMs) {
     /** A small read costs a seek, too. */
     private static final int STEP_BYTES_MIN = 64 << 10;
 
-    /** A broker that has just started needs its disks to catch up. */
+    /** Returns the delay of the first pass, which leaves the disks to a broker that is catching up after startup. */
     public long startDelayMs() {
         return Math.min(intervalMs, QUIET_START_MS);
     }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What {@link ScrubCore} reads of its directory and of the metadata. */
+/** The read-only view that {@link ScrubCore} has of a log directory's replicas and of their peers. */
 public interface ScrubFacts {
     /** The replicas that run in the directory. */
     Stream<PartitionId> replicas();
@@ -14,7 +14,7 @@ public interface ScrubFacts {
     /** The first offset of the replica's files; 0 if it does not run. */
     long startOffset(PartitionId id);
 
-    /** Empty if the partition is deleted, or has no replica in the directory. */
+    /** Returns the partition's other replicas, or empty if it is deleted or has no replica in this directory. */
     Optional<Others> others(PartitionId id);
 
     /**

@@ -8,17 +8,17 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What the scrub of a directory remembers over a restart.
+ * The progress of a log directory's scrub, which is stored to survive a restart.
  *
  * @param beganMs when the last pass began, 0 before the first
- * @param endedMs when a pass ended last, 0 before that
+ * @param endedMs when a pass last ended, 0 if none has
  * @param pass where the running pass continues
  * @param repairs where the repairs continue
  */
 public record ScrubProgress(long beganMs, long endedMs, Optional<Point> pass, List<Point> repairs) {
     public static final ScrubProgress NONE = new ScrubProgress(0, 0, Optional.empty(), List.of());
 
-    /** An offset of a replica. It is known to be damaged if {@code damageEnd}, where it can be read again, lies above. */
+    /** An offset in a replica. It is known to be damaged if {@code damageEnd}, the next readable offset, is greater. */
     public record Point(PartitionId id, long offset, long damageEnd) {
         static Point start(PartitionId id) {
             return new Point(id, 0, 0);
@@ -40,7 +40,7 @@ public record ScrubProgress(long beganMs, long endedMs, Optional<Point> pass, Li
         }
     }
 
-    /** The first place that is known to be damaged, in each replica that has one. */
+    /** Returns the first known damage of each damaged replica. */
     public List<Point> damaged() {
         return repairs.stream().filter(Point::isDamaged).toList();
     }
@@ -56,7 +56,7 @@ public record ScrubProgress(long beganMs, long endedMs, Optional<Point> pass, Li
         return lines;
     }
 
-    /** Empty if these are not the {@link #lines} of a progress. */
+    /** Parses the output of {@link #lines}. Returns empty if it is malformed. */
     public static Optional<ScrubProgress> parse(List<String> lines) {
         try {
             return Optional.of(new ScrubProgress(

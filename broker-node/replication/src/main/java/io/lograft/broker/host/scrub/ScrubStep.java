@@ -3,7 +3,10 @@ package io.lograft.broker.host.scrub;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 
-/** An output of {@link ScrubCore}. The shell reports its outcome before it asks for the next. */
+/**
+ * One verification or repair step that {@link ScrubCore} chooses. The shell reports its outcome before it requests the
+ * next.
+ */
 public sealed interface ScrubStep {
     PartitionId id();
 

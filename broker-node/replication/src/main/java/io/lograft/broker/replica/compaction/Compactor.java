@@ -40,11 +40,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compacts the replicas of a log directory, one at a time, on a thread of its own: of those that are due the one with the
- * greatest part of dirty bytes first. The logs belong to the partitions' loops, which plan each compaction and put its
- * segments in place. A replica whose compaction fails is set aside for a while, and the others go on.
+ * Compacts the replicas of one log directory on a dedicated thread, like Kafka's log cleaner. It takes one due replica
+ * at a time, highest dirty ratio first. The partition loops own the logs, so they plan each compaction and swap in its
+ * segments. A replica whose compaction fails is skipped for a backoff period.
  *
- * <p>{@link #start} and {@link #close} may be called by any thread; all else belongs to its own.
+ * <p>{@link #start} and {@link #close} may be called by any thread; all else belongs to the compactor's thread.
  */
 public final class Compactor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
@@ -68,7 +68,7 @@ public final class Compactor implements AutoCloseable {
         public static final Settings DEFAULTS = new Settings(32L << 20, 512 << 10, Double.MAX_VALUE, 15_000);
     }
 
-    /** A replica that failed, until when it is left alone, and how long it was the last time. */
+    /** The backoff of a replica whose compaction failed: its end time and its length. */
     private record SetAside(long untilMs, long pauseMs) {}
 
     /** A replica with the plan of its compaction. */
@@ -123,7 +123,7 @@ public final class Compactor implements AutoCloseable {
         thread.execute(this::run);
     }
 
-    /** Gives up what is under way; nothing of it has changed a log. */
+    /** Stops the thread and abandons the work in progress, which has not changed any log. */
     @Override
     public void close() {
         stopped.countDown();
@@ -146,7 +146,7 @@ public final class Compactor implements AutoCloseable {
         return stopped.await(waitNs, TimeUnit.NANOSECONDS);
     }
 
-    /** False if nothing is due. */
+    /** Compacts the due replica with the highest dirty ratio. Returns false if none is due. */
     private boolean compactMostDirty() throws InterruptedException {
         Candidate most = null;
         double ratioMax = 0;
@@ -200,7 +200,7 @@ public final class Compactor implements AutoCloseable {
         return isSound ? wallMs : 0;
     }
 
-    /** Waits for a loop's answer; empty where the replica has stopped, or this thread is to stop. */
+    /** Waits for a result from a partition loop. Returns empty if the replica or this compactor has stopped. */
     private <T> Optional<T> answered(CompletableFuture<T> answer) throws IOException, InterruptedException {
         while (!isStopped(0)) {
             try {
@@ -226,7 +226,7 @@ public final class Compactor implements AutoCloseable {
         PartitionRuntime partition = candidate.partition();
         long end = candidate.plan().end();
         try {
-            // Once at least: where nothing is dirty there are tombstones that may go.
+            // Runs at least once, because a log without dirty bytes may have expired tombstones.
             long cleanedTo = runOnce(partition);
             while (cleanedTo < end && cleanedTo >= 0) {
                 cleanedTo = runOnce(partition);
@@ -234,7 +234,7 @@ public final class Compactor implements AutoCloseable {
             if (cleanedTo >= 0) {
                 setAside.remove(partition.id());
             } else {
-                // Its segments changed under it; that is over when it is looked at again.
+                // The segments changed during the compaction, so it is retried after a backoff.
                 setAside.put(partition.id(), new SetAside(clock.nowMs() + settings.backoffMs(), settings.backoffMs()));
             }
         } catch (ClosedChannelException left) {
@@ -246,7 +246,7 @@ public final class Compactor implements AutoCloseable {
         }
     }
 
-    /** Returns up to where the log is compacted now; -1 if it was given up. */
+    /** Runs one compaction pass. Returns the offset that it reached, or -1 if it was aborted. */
     private long runOnce(PartitionRuntime partition) throws IOException, InterruptedException {
         long startMs = clock.nowMs();
         long wallMs = clock.wallMs();
@@ -338,7 +338,7 @@ public final class Compactor implements AutoCloseable {
         };
     }
 
-    /** The segments that this run has replaced count as free only after the disk's next measurement. */
+    /** Waits for disk space. Segments that this run has replaced count as free only after the next measurement. */
     private void awaitRoom(PartitionRuntime partition, int bytes) throws DiskFullException, InterruptedException {
         long untilMs = clock.nowMs() + ROOM_WAIT_MS;
         while (!partition.storage().diskBudget().takeForCompaction(bytes)) {
@@ -380,10 +380,10 @@ public final class Compactor implements AutoCloseable {
         private final AtomicLong lastRunMs = new AtomicLong();
         private final Map<Compactor, Look> looks = new ConcurrentHashMap<>();
 
-        /** What a compactor has last found in its directory. */
+        /** The results of a compactor's last scan of its directory. */
         private record Look(double dirtyRatioMax, long lagMsMax, int setAside) {}
 
-        /** Registers them. */
+        /** Registers the compaction metrics. */
         public Figures(BrokerMetrics metrics) {
             metrics.register(
                     Metric.COMPACTION_DIRTY_RATIO,

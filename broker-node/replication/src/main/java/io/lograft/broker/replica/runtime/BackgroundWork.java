@@ -1,8 +1,8 @@
 package io.lograft.broker.replica.runtime;
 
 /**
- * Lets one task at a time use a log's files on another thread; the log is closed only after it. Owned by: partition
- * loop.
+ * Allows one background task at a time to use a log's files, and delays closing the log until it ends. Owned by:
+ * partition loop.
  */
 final class BackgroundWork {
     private boolean isRunning;

@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Takes a replica's effects off its loop if they need an fsync, or replay a segment. */
+/** Moves a replica's effects from the partition loop to a disk thread if they fsync or replay a segment. */
 record BlockingEffects(PartitionLog log, ReplicaLoop loop) implements Driver.Offloader<ReplicaEvent, ReplicaEffect> {
     @Override
     public boolean blocks(ReplicaEffect effect) {

@@ -3,18 +3,21 @@ package io.lograft.broker.replica.runtime;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.model.PartitionId;
 
-/** The requests of replicas to the controller. Safe for use by several threads; never blocks. */
+/**
+ * The interface through which replicas send ISR proposals and leadership transfer requests to the controller.
+ * Thread-safe; never blocks.
+ */
 public interface ClusterProposals {
 
-    /** Proposes an in-sync set; what became of it is read from the metadata. */
+    /** Proposes an ISR. The outcome appears in the metadata. */
     void proposeIsr(PartitionId partition, ReplicaEffect.ProposeIsr proposal);
 
     /** Asks that another replica lead. */
     void requestHandOver(PartitionId partition, ReplicaEffect.RequestHandOver request);
 
     /**
-     * Reports that a replica of this broker has stopped for good. The controller is not told: a leader has asked for a
-     * hand-over, and a follower has left its leader, which then proposes it out of the in-sync set.
+     * Reports that a local replica has stopped permanently. The controller is not notified: a leader has already
+     * requested a leadership transfer, and a follower's leader will remove it from the ISR.
      */
     void replicaFailed(PartitionId partition, String reason);
 }

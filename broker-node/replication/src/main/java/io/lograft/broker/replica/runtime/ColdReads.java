@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 
 /**
- * Reads batches that are not in memory for a leader's followers, on a thread of the disk. The replica goes on meanwhile,
- * so the batches are sent only if its reasons for the push still hold. Owned by: partition loop.
+ * Reads batches for a leader's followers on a disk thread, when they are no longer in memory. The replica keeps running
+ * meanwhile, so the batches are sent only if the push is still valid. Owned by: partition loop.
  */
 final class ColdReads {
     private static final long RETRY_MS = 1_000;
@@ -23,7 +23,10 @@ final class ColdReads {
     private final ReplicaContext partition;
     private final PartitionLog log;
     private final IntPredicate leadsIn;
-    /** The followers with a read under way, each with its newest push. That is a later one if it has followed again. */
+    /**
+     * The newest push of each follower with a read in flight. It is newer than the read if the follower has sent Follow
+     * again.
+     */
     private final Map<BrokerId, ReplicaEffect.AppendTo> newest = new HashMap<>();
     /** The followers that wait for a retry, each with its last push. */
     private final Map<BrokerId, ReplicaEffect.AppendTo> failedPushes = new HashMap<>();
@@ -37,7 +40,10 @@ final class ColdReads {
         this.leadsIn = leadsIn;
     }
 
-    /** Later gives the batches to {@code send} on the loop, or tells the replica that nothing was sent. */
+    /**
+     * Starts a read. Later passes the batches to {@code send} on the loop, or notifies the replica that nothing was
+     * sent.
+     */
     void begin(ReplicaEffect.AppendTo append, FollowerStream stream, int bytesMax, Consumer<LogRead.Batches> send) {
         if (newest.put(append.follower(), append) != null) {
             return;
@@ -85,7 +91,7 @@ final class ColdReads {
         if (Ports.StorageFailures.isOfOneReplica(failed)) {
             partition.readFailed(failed);
             notSent(append);
-            // Unless another replica takes over, the place may be repaired or deleted by then.
+            // Unless another replica takes over, the damage may be repaired or deleted before the retry.
             if (failedPushes.put(append.follower(), append) == null) {
                 partition.loop().schedule(RETRY_MS, () -> retry(failedPushes.remove(append.follower())));
             }
@@ -109,7 +115,7 @@ final class ColdReads {
         partition.on(new ReplicaEvent.FollowerStreamReady(append.follower(), append.streamId()));
     }
 
-    /** The replica pushes no more to this follower until its stream is ready. */
+    /** Reports that nothing was sent, which suspends pushes to this follower until its stream is ready. */
     void notSent(ReplicaEffect.AppendTo append) {
         partition.on(new ReplicaEvent.Sent(
                 append.follower(), append.streamId(), append.number(), append.fromOffset(), 0, false));

@@ -7,15 +7,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * The way from partitions to the transaction coordinators. Those keep their state in partitions, so they are made later
- * and connected then. Safe for use by several threads.
+ * Carries partition leaders' requests to the transaction coordinators. The coordinators store their state in
+ * partitions, so they are created and connected later. Thread-safe.
  */
 public final class CoordinatorPort {
     private volatile Function<TransactionRequest, CompletableFuture<TransactionReply>> coordinators =
             request -> CompletableFuture.completedFuture(new TransactionReply.Refused(
                     ErrorCode.COORDINATOR_NOT_AVAILABLE, "this broker cannot reach transaction coordinators yet"));
 
-    /** The function's futures always complete, and never exceptionally. */
+    /** Connects the coordinators. The function's futures must always complete normally. */
     public void connect(Function<TransactionRequest, CompletableFuture<TransactionReply>> reached) {
         coordinators = reached;
     }

@@ -7,34 +7,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How many bytes of records the disk still takes. A reserve stays free for everything else: with it the checkpoints,
- * the epochs of logs and the metadata of a voter on the same disk can be written while records are refused, so that the
- * broker goes on serving reads, and writing resumes by itself. Measured now and then; in between what is appended is
- * counted. Safe for use by several threads.
+ * Tracks how many more bytes of records a disk accepts. A reserve stays free for checkpoints, leader epoch files and a
+ * voter's metadata. So a broker with a full disk keeps serving reads, and writes resume automatically. The free space
+ * is measured periodically, and appends are counted in between. Thread-safe.
  */
 public final class DiskBudget {
     private static final Logger LOG = LoggerFactory.getLogger(DiskBudget.class);
     private static final long RESERVE_BYTES_MAX = 64L << 20;
-    /** Of a small disk the reserve is this part. */
+    /** A small disk's reserve is its size divided by this. */
     private static final int RESERVE_PART = 20;
-    /** Records are taken again once so large a part of the reserve is free besides. */
+    /** Writes resume once the reserve is free, plus the reserve divided by this. */
     private static final int RESUME_PART = 4;
 
     private final AtomicLong leftBytes = new AtomicLong(Long.MAX_VALUE);
-    /** What {@link #takeFromHalfOfReserve} may still give. */
+    /** The bytes still available to {@link #takeFromHalfOfReserve}. */
     private final AtomicLong spareBytes = new AtomicLong(Long.MAX_VALUE);
 
     private volatile long quarterBytes;
     private volatile long withheldBytes;
     private volatile boolean isShort;
-    /** As of the last measurement. Owned by: storage thread. */
+    /** Whether the disk was full at the last measurement. Owned by: storage thread. */
     private boolean isToldShort;
 
     static long reserveBytes(long totalBytes) {
         return Math.min(RESERVE_BYTES_MAX, totalBytes / RESERVE_PART);
     }
 
-    /** Measures the disk of that directory, and tells where records are refused from now on, or taken again. */
+    /** Measures the directory's free space, and logs when writes start or stop being refused. */
     public void measure(LogDirectory directory) {
         try {
             if (measured(directory.usableBytes(), directory.totalBytes())) {
@@ -52,9 +51,7 @@ public final class DiskBudget {
         }
     }
 
-    /**
-     * Takes note of what the disk says; true where records are refused from now on and were taken before, or reverse.
-     */
+    /** Records a measurement. Returns true if the disk has changed between full and not full. */
     boolean measured(long usableBytes, long totalBytes) {
         long reserve = reserveBytes(totalBytes) + withheldBytes;
         long wanted = isShort ? reserve + reserve / RESUME_PART : reserve;
@@ -73,8 +70,8 @@ public final class DiskBudget {
     }
 
     /**
-     * Takes room for an append; false where there is not enough. Then the disk counts as full, even where a smaller
-     * append would have its room still: what the disk does must not depend on which batch comes next.
+     * Reserves space for an append. If there is not enough, returns false and marks the disk as full for smaller
+     * appends too, so that its state does not depend on the next batch's size.
      */
     boolean take(int bytes) {
         if (!isShort && leftBytes.addAndGet(-bytes) >= 0) {
@@ -89,7 +86,7 @@ public final class DiskBudget {
         return takeSpare(bytes, 0);
     }
 
-    /** The same from its first quarter. */
+    /** Takes space from the first quarter of the reserve, for an append that {@link #take} has refused. */
     boolean takeFromQuarterOfReserve(int bytes) {
         return takeSpare(bytes, quarterBytes);
     }
@@ -102,18 +99,18 @@ public final class DiskBudget {
         return !isShort || takeFromQuarterOfReserve(bytes);
     }
 
-    /** A refused append takes nothing, however often it is repeated. */
+    /** Takes bytes from the reserve if at least {@code keptBytes} would remain. A refused attempt takes nothing. */
     private boolean takeSpare(int bytes, long keptBytes) {
         long neededBytes = keptBytes + bytes;
         return spareBytes.getAndUpdate(spare -> spare >= neededBytes ? spare - bytes : spare) >= neededBytes;
     }
 
-    /** So many bytes that are free are wanted for something else, besides the reserve. */
+    /** Withholds this many free bytes from records, in addition to the reserve. */
     public void withhold(long bytes) {
         withheldBytes = bytes;
     }
 
-    /** The disk itself had no room: it is full, whatever was measured. */
+    /** Marks the disk as full after a write has run out of space, regardless of the last measurement. */
     void ranOut() {
         isShort = true;
     }

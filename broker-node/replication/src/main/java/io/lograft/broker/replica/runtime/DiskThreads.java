@@ -4,15 +4,15 @@ import io.lograft.broker.concurrent.ThreadSource;
 import java.util.concurrent.Executor;
 
 /**
- * The threads that may wait for one log directory. No other directory uses them, so a disk that hangs holds up only its
- * own replicas. A thread exists only while it has work.
+ * The thread pools for blocking I/O on one log directory. No other directory uses them, so a hanging disk stalls only
+ * its own replicas. A thread exists only while it has work.
  *
- * @param flushes force segments, and delete them
- * @param journal writes the journal, which so never waits for a free flush thread
+ * @param flushes fsyncs and deletes segments
+ * @param journal writes the journal, which therefore never waits for a flush thread
  * @param changes see {@link ReplicaLoop#lendLog}
- * @param searches look up offsets and times in segments
- * @param inSyncReads for followers that acknowledgements wait for
- * @param catchUpReads for followers that copy old records
+ * @param searches looks up offsets and timestamps in segments
+ * @param inSyncReads reads for followers that commits wait for
+ * @param catchUpReads reads for followers that are catching up
  */
 public record DiskThreads(
         Executor flushes,
@@ -28,7 +28,7 @@ public record DiskThreads(
     private static final int CHANGE_THREADS = 16;
     private static final int CONSUMER_THREADS = 16;
 
-    /** The threads for one of so many directories. Consumers of a broker's only directory need no guard. */
+    /** Creates the pools for one directory. If it is the broker's only one, consumers' reads need no timeout guard. */
     public static DiskThreads start(ThreadSource threads, int directoryCount) {
         Executor reads = threads.workers("replica-read", 2 * ReadQueue.THREADS);
         return new DiskThreads(
@@ -42,7 +42,7 @@ public record DiskThreads(
                         directoryCount == 1 ? Runnable::run : threads.helpers("consumer-read", CONSUMER_THREADS)));
     }
 
-    /** All work on the same threads. */
+    /** Runs all work on one executor. */
     public static DiskThreads sharing(Executor threads) {
         return new DiskThreads(
                 threads,

@@ -55,12 +55,12 @@ final class FlushDriver {
         partition.loop().runWithLog(task);
     }
 
-    /** The mode that the replica acts on, which its log records a little later. */
+    /** Sets the flush mode that the replica uses. The log records it a little later. */
     void follow(FlushMode mode) {
         wantedMode = mode;
     }
 
-    /** To be called about once a second. */
+    /** Starts any flush that is due. Must be called about once a second. */
     void tick() {
         // A write that found no room may have closed a segment, which cannot be deleted before its round.
         isWanted |= log.hasMuchToFlush();
@@ -70,7 +70,7 @@ final class FlushDriver {
         startIfNeeded();
     }
 
-    /** Something was written that is to be on disk. */
+    /** Records that written data needs to be flushed. */
     void want() {
         isWanted = true;
     }
@@ -120,15 +120,13 @@ final class FlushDriver {
         }
     }
 
-    /** The round under way has failed. */
+    /** Handles the failure of the running round. */
     void failed(IOException failed) {
         fail(failed);
         rounds.end();
     }
 
-    /**
-     * The records are on the disk, but a side file of theirs has no room: the round counts for nothing and is repeated.
-     */
+    /** Schedules the round again, because its records were flushed but there was no space for a side file. */
     private void outOfRoom(FlushRound round, DiskFullException full) {
         LOG.warn("{}: a flush waits for room on the disk: {}", partition.name(), full.getMessage());
         isWanted = true;
@@ -144,7 +142,7 @@ final class FlushDriver {
 
         try {
             if (!log.completeFlush(round)) {
-                // It counts for nothing; the next one begins at the end of the turn.
+                // The round is void. The next one begins at the end of the turn.
                 isWanted = true;
             }
             partition.on(ReplicaEvent.Flushed.INSTANCE);
@@ -165,7 +163,7 @@ final class FlushDriver {
         }
     }
 
-    /** Begins no further round, and runs the task once none is under way. */
+    /** Starts no more rounds, and runs the task once none is running. */
     void stop(Runnable whenIdle) {
         rounds.stop(whenIdle);
     }

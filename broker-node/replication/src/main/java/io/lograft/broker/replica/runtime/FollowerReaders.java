@@ -5,9 +5,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Counts the consumers that read a replica as a follower, and tells the replica and its log whether there are any. A
- * Kafka client comes and goes with each request, so consumers count as gone only after a pause. Safe for use by several
- * threads.
+ * Counts the consumers that fetch from a follower replica, and notifies the replica and its log whether there are any.
+ * A Kafka client enters and leaves with each request, so consumers count as gone only after an idle timeout.
+ * Thread-safe.
  */
 public final class FollowerReaders {
     private static final long PAUSE_MS = 10_000;

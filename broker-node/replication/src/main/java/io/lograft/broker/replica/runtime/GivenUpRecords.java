@@ -9,9 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves the records that a follower has to drop because of an unclean election. They may have been acknowledged, and
- * this may be their last copy. Another thread saves them, while the follower pauses and asks its leader again. Owned by:
- * partition loop.
+ * Saves a copy of the records that a follower must truncate after an unclean election. They may have been acknowledged,
+ * and this may be their last copy. A disk thread saves them while the follower backs off and sends Follow again. Owned
+ * by: partition loop.
  */
 final class GivenUpRecords {
     private static final Logger LOG = LoggerFactory.getLogger(GivenUpRecords.class);
@@ -23,7 +23,7 @@ final class GivenUpRecords {
     private int lastUncleanEpoch = -1;
     private boolean isSaving;
     private boolean isStopped;
-    /** Null until some were saved, or found no room. */
+    /** The last range that was saved, or skipped for lack of space; null if there is none. */
     private Dropped released;
 
     GivenUpRecords(ReplicaContext partition) {
@@ -51,7 +51,7 @@ final class GivenUpRecords {
         return false;
     }
 
-    /** The log is lent out, so that neither retention nor compaction changes the files that are being copied. */
+    /** Starts saving with exclusive use of the log, so that neither retention nor compaction changes the files. */
     private void beginSaving(Dropped dropped) {
         if (!isStopped) {
             partition.loop().lendLog(() -> save(dropped), mayGo -> {
@@ -61,7 +61,10 @@ final class GivenUpRecords {
         }
     }
 
-    /** Without room the records go unsaved, because the partition may need this replica to take writes again. */
+    /**
+     * Saves the records, and returns true if they may be dropped. On a full disk they are dropped unsaved, because the
+     * partition may need this replica to accept writes.
+     */
     private boolean save(Dropped dropped) {
         String what = partition.name() + ": an unclean election has given up the offsets " + dropped.fromOffset()
                 + " to " + (dropped.endOffset() - 1);
@@ -83,7 +86,7 @@ final class GivenUpRecords {
         }
     }
 
-    /** The files may be closed or deleted from now on, so a failure says nothing about the disk. */
+    /** Stops saving and reporting failures, because the files may now be closed or deleted. */
     void stop() {
         isStopped = true;
     }

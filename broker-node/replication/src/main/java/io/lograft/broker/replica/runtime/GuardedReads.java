@@ -11,8 +11,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Lets a loop that serves several disks read from one of them, and go on if that hangs. The loop waits a short time
- * for a thread of the disk. While a read is overdue, no other begins. Safe for use by several threads.
+ * Runs a consumer's disk read with a timeout, so that one hanging disk does not block a loop that serves several. The
+ * loop waits briefly for one of the disk's threads. While a read is overdue, no other starts on that disk. Thread-safe.
  */
 public final class GuardedReads {
     private static final long PATIENCE_NS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
@@ -31,7 +31,10 @@ public final class GuardedReads {
         this.threads = threads;
     }
 
-    /** Empty if the caller has to try again later. Then {@code givenUp} runs, once the read no longer uses its memory. */
+    /**
+     * Runs a read, or returns empty if the caller must retry later. In that case the callback runs once the read no
+     * longer uses its memory.
+     */
     public <T> Optional<T> read(Reading<T> reading, Runnable givenUp) throws IOException {
         if (overdueCount.get() > 0) {
             givenUp.run();
@@ -61,7 +64,7 @@ public final class GuardedReads {
         patienceNs = Math.max(PATIENCE_NS_MIN, 2 * (System.nanoTime() - startNs));
     }
 
-    /** If the read fails in the end, the next attempt meets that failure again. */
+    /** Abandons a read. A late failure is ignored, because the next attempt will hit it again. */
     private <T> Optional<T> giveUp(CompletableFuture<T> result, Runnable givenUp) {
         overdueCount.incrementAndGet();
         result.whenComplete((late, failure) -> {

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Group commit for a log directory: while one block of its journal is forced, the rounds of all partitions collect for the
- * next. Each loop hands in its rounds together, and gets them back together. Safe for use by several threads.
+ * Group commit for a log directory's write-ahead journal. While one block is being fsynced, the flush rounds of all
+ * partitions collect for the next. Each loop submits its rounds together, and gets them back together. Thread-safe.
  */
 public final class JournalDriver {
 
@@ -62,12 +62,12 @@ public final class JournalDriver {
         this.aging = SingleFlight.on(ports.threads().journal(), this::ageNow);
     }
 
-    /** To be called once, before the directory's replicas start. */
+    /** Opens the journal. Must be called once, before the directory's replicas start. */
     public void begin(LogDirectory directory) throws IOException {
         journal = directory.beginJournal(use.config().sizeBytes());
     }
 
-    /** Empty while the logs have to force their own segments. */
+    /** Returns the journal, or empty while the logs must fsync their segments directly. */
     Optional<LogJournal> usable() {
         return use.isAllowed().getAsBoolean() ? journal : Optional.empty();
     }
@@ -146,7 +146,7 @@ public final class JournalDriver {
                 loop.execute(() -> own.forEach(round -> round.owner().runWithLog(() -> onItsLoop.accept(round)))));
     }
 
-    // ---- upkeep
+    // ---- maintenance
 
     /** See {@link LogJournal#age}. For one thread at a time. */
     public void age() {

@@ -111,7 +111,7 @@ final class LogEffects {
         return partition.loop().clock().nowMs() < stalledUntilMs;
     }
 
-    /** The leader whose records found no room may be gone. */
+    /** Clears the stall, because the leader whose records did not fit may be gone. */
     void forgetStall() {
         stalledUntilMs = Long.MIN_VALUE;
     }
@@ -146,9 +146,10 @@ final class LogEffects {
     }
 
     /**
-     * A transaction ends only once its decision is stored, and its groups have stored their offsets. So both kinds of
-     * coordinators may use some of the reserve. Groups get less, so that plain commits leave room for decisions.
-     * Queues get as much as groups, so that their workers can go on while the disk is full.
+     * Reserves disk space for an append. The transaction and offsets topics may use part of the reserve, because a
+     * transaction ends only once its decision and its groups' offsets are stored. Groups get less, so that plain
+     * commits leave space for decisions. Queues get as much as groups, so that their workers can continue on a full
+     * disk.
      */
     private boolean takeRoom(int sizeBytes) {
         DiskBudget diskBudget = ports.diskBudget();
@@ -161,7 +162,10 @@ final class LogEffects {
                         && diskBudget.takeFromQuarterOfReserve(sizeBytes));
     }
 
-    /** Markers may use the disk's reserve: an open transaction stops readers. */
+    /**
+     * Returns true if all batches are transaction markers. These may use the reserve, because an open transaction
+     * blocks readers.
+     */
     private static boolean areMarkers(ByteBuffer batches) {
         BatchReader reader = BatchReader.over(batches.duplicate());
         while (reader.advance()) {
@@ -211,9 +215,8 @@ final class LogEffects {
     }
 
     /**
-     * Where the disk is full the mode stays the recorded one: a log that says commit counts only what is flushed, and
-     * one that says os is not trusted after a power cut, so both err on the safe side. It is tried again with the next
-     * change of the partition.
+     * Records the flush mode. On a full disk the old mode stays until the partition's next change. That is safe either
+     * way: COMMIT counts only flushed records, and an OS log is not trusted after a power failure.
      */
     private ReplicaEvent recordFlushMode(FlushMode mode) {
         return onLog(() -> {

@@ -12,8 +12,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Ends the turns of one loop's partitions: at the end of each batch of tasks, partitions that were touched end their
- * turn, their rounds go to the journal, and streams that were written to are flushed. Owned by: its loop, but for {@link #loop}.
+ * The state shared by a log directory's replicas on one partition loop, which batches their output. After each batch of
+ * loop tasks, it ends the turns of the partitions that had events, submits their flush rounds to the journal, and
+ * flushes their streams. Owned by: its loop, except for {@link #loop}.
  */
 public final class LoopContext {
     private final EventLoop loop;
@@ -42,7 +43,7 @@ public final class LoopContext {
         return retention;
     }
 
-    /** The log starts elsewhere, which is to be on the disk soon. */
+    /** Schedules a checkpoint of the partition's new log start. */
     void logStartMoved(PartitionId partition) {
         recorder.accept(partition);
     }

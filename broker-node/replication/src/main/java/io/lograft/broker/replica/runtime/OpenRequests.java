@@ -13,15 +13,15 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Keeps the batches and callbacks of requests until the replica, which sees only ids and headers, has answered them.
- * Owned by: partition loop.
+ * Holds the batches and callbacks of a replica's in-flight produce and delete-records requests. The replica's core sees
+ * only their ids and headers. Owned by: partition loop.
  */
 final class OpenRequests {
     private final ReplicaContext partition;
     private final BrokerMetrics metrics;
     private final Map<Long, ProduceWork> batches = new HashMap<>();
     private final Map<Long, Consumer<ReplicaEffect.CompleteDeletion>> deletions = new HashMap<>();
-    /** Of batches that got their time from the broker. */
+    /** The LogAppendTime of each request whose batch the broker has timestamped. */
     private final Map<Long, Long> appendTimesMs = new HashMap<>();
 
     private long lastId;
@@ -50,7 +50,10 @@ final class OpenRequests {
                 work.transaction()));
     }
 
-    /** The replica refuses a batch that it does not append at once, so the next batch is never offered in its place. */
+    /**
+     * Produces batches in order, and refuses all after the first refusal. The replica appends or refuses each at once,
+     * so none can take another's offset.
+     */
     void produceTogether(List<ProduceWork> works) {
         long refusalsBefore = refusalCount;
         for (ProduceWork work : works) {
@@ -79,7 +82,7 @@ final class OpenRequests {
         return batches.get(requestId);
     }
 
-    /** The time is -1 where the batch kept the client's. */
+    /** Records a batch's LogAppendTime, which is -1 if it kept the client's timestamps. */
     void appended(long requestId, long logAppendTimeMs) {
         if (logAppendTimeMs >= 0) {
             appendTimesMs.put(requestId, logAppendTimeMs);
@@ -114,13 +117,19 @@ final class OpenRequests {
         partition.turns().touched(work.stream());
     }
 
-    /** The replica has failed. The answer behind a failed append was dropped with it, and is given here. */
+    /**
+     * Fails all produce requests after the replica has failed, including one whose completion was dropped with a failed
+     * append.
+     */
     void failed(String reason) {
         batches.values().forEach(work -> refuse(work, ErrorCode.OUTCOME_UNKNOWN, partition.name() + ": " + reason));
         batches.clear();
     }
 
-    /** Answers the open batches in the replica's place. It may still append them, and its own answers reach nobody. */
+    /**
+     * Fails all produce requests with {@code OUTCOME_UNKNOWN}. The replica may still append their batches, but its
+     * results are discarded.
+     */
     void giveUp(String reason) {
         batches.replaceAll((id, work) -> {
             ProduceWork copy = work.withoutClient();
@@ -133,7 +142,7 @@ final class OpenRequests {
         refuse(work, ErrorCode.NOT_LEADER, partition.name() + " is no longer here");
     }
 
-    /** Answers all open requests, and refuses later ones. */
+    /** Fails all in-flight requests, and refuses later ones. */
     void stop() {
         isStopped = true;
         String stopped = "the replica of " + partition.name() + " stopped before ";

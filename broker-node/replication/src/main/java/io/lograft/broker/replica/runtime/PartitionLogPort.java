@@ -11,7 +11,9 @@ import io.lograft.record.BatchHeader;
 import io.lograft.record.SentSequences;
 import java.util.List;
 
-/** Shows the pure replica its log, for reading only. Owned by: partition loop. */
+/**
+ * Adapts a {@code PartitionLog} to the read-only view that the replica state machine uses. Owned by: partition loop.
+ */
 public record PartitionLogPort(PartitionLog log) implements ReplicaLog {
 
     @Override

@@ -15,7 +15,10 @@ public final class PartitionRegistry implements ReplicaInbox {
     private static final long FOLLOW_NUMBERS_PER_RUN = 1L << 32;
 
     private final Map<PartitionId, PartitionRuntime> runtimes = new ConcurrentHashMap<>();
-    /** Also where a replica goes to another log directory: its leader takes no number twice. */
+    /**
+     * The first Follow number of each replica's last run. It survives a directory move, because a leader accepts no
+     * number twice.
+     */
     private final Map<PartitionId, Long> followNumbers = new ConcurrentHashMap<>();
 
     private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
@@ -30,7 +33,7 @@ public final class PartitionRegistry implements ReplicaInbox {
         return Optional.ofNullable(runtimes.get(partition));
     }
 
-    /** The first of numbers for a replica's Follow messages that no earlier run of it in this process has used. */
+    /** Reserves a range of Follow numbers that this process has not used for the partition, and returns the first. */
     public long firstFollowNumber(PartitionId partition) {
         return followNumbers.merge(partition, FOLLOW_NUMBERS_PER_RUN, Long::sum);
     }
@@ -51,7 +54,7 @@ public final class PartitionRegistry implements ReplicaInbox {
         return true;
     }
 
-    /** Tells of every replica that comes from now on, and of every one that goes. Before the first replica only. */
+    /** Adds a listener for added and removed replicas. Must be called before the first replica is added. */
     public void watch(Watcher watcher) {
         watchers.add(watcher);
     }
@@ -69,7 +72,7 @@ public final class PartitionRegistry implements ReplicaInbox {
         }
     }
 
-    /** Hears which replicas run here, on any thread; must not block. */
+    /** A listener for added and removed replicas. Called on any thread; must not block. */
     public interface Watcher {
         void added(PartitionRuntime runtime);
 

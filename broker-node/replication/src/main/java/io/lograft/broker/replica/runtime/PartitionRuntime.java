@@ -36,9 +36,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one replica on its loop, and is the way to it for all other threads. {@link LogEffects}, {@link PeerEffects} and
- * {@link OpenRequests} execute its effects, {@link ReplicaQueries} answers questions, and {@link ReplicaStorage} looks
- * after its files. Owned by: partition loop, but for the methods that say "any thread".
+ * Runs one replica on its partition loop, and is the entry point to it for all other threads. {@link LogEffects},
+ * {@link PeerEffects} and {@link OpenRequests} execute its effects, {@link ReplicaQueries} serves queries, and
+ * {@link ReplicaStorage} maintains its files. Owned by: partition loop, except for methods marked "any thread".
  */
 public final class PartitionRuntime {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionRuntime.class);
@@ -195,17 +195,17 @@ public final class PartitionRuntime {
         return remote.gaps();
     }
 
-    /** The upkeep of the replica's files. Any thread. */
+    /** Returns the component that maintains the replica's files. Any thread. */
     public ReplicaStorage storage() {
         return storage;
     }
 
-    /** The questions that the replica answers on its loop. Any thread. */
+    /** Returns the queries that run on the replica's loop. Any thread. */
     public ReplicaQueries queries() {
         return queries;
     }
 
-    /** Takes up what the metadata want now, from the next event on. Any thread. */
+    /** Applies new metadata to the replica, from the next event on. Any thread. */
     public void configure(ReplicaSpec spec) {
         loop().execute(() -> {
             if (!spec.configuration().isLeader()) {
@@ -215,7 +215,10 @@ public final class PartitionRuntime {
         });
     }
 
-    /** The replica cannot learn who leads while its log waits for a hung disk, but its clients must. */
+    /**
+     * Fails clients' requests so that they find the new leader. The replica cannot handle the leader change while its
+     * log waits for a hung disk.
+     */
     private void sendClientsAway() {
         view = ReadView.NOTHING;
         requests.giveUp("its disk does not answer, and this broker no longer leads it");
@@ -239,7 +242,10 @@ public final class PartitionRuntime {
         remote.tick();
     }
 
-    /** The controller does not know of a failed replica, and may elect it until its leader has proposed it out. */
+    /**
+     * Requests a leadership transfer if a failed replica is elected. The controller may elect it until its leader has
+     * removed it from the ISR.
+     */
     private void declineToLead(PartitionConfiguration configuration) {
         if (configuration.isLeader()) {
             replica.failure()
@@ -249,8 +255,8 @@ public final class PartitionRuntime {
     }
 
     /**
-     * Deletes the records below an offset, see {@link ReplicaEvent.DeletionRequested}; the answer comes on the loop,
-     * once. Any thread; false as for {@link #produce}.
+     * Deletes the records below an offset; see {@link ReplicaEvent.DeletionRequested}. The callback runs once, on the
+     * loop. Returns false if the loop is overloaded. Any thread.
      */
     public boolean deleteRecords(long beforeOffset, long timeoutMs, Consumer<ReplicaEffect.CompleteDeletion> answer) {
         return context.loop().tryExecute(() -> {
@@ -271,12 +277,12 @@ public final class PartitionRuntime {
         context.loop().execute(() -> remote.advanceStart(offset));
     }
 
-    /** Makes retention ask before it deletes. Any thread. */
+    /** Sets the hold that retention checks before it deletes. Any thread. */
     public void holdRetention(RetentionHold hold) {
         retention.hold = hold;
     }
 
-    /** Any thread. */
+    /** Returns the current retention hold. Any thread. */
     public RetentionHold retentionHold() {
         return retention.hold;
     }
@@ -286,7 +292,7 @@ public final class PartitionRuntime {
         context.loop().execute(() -> on(event));
     }
 
-    /** The same, with a task for the loop once the event's effects are executed. */
+    /** Sends an event to the replica, and runs a task on the loop once the event's effects are executed. */
     void deliver(ReplicaEvent event, Runnable afterwards) {
         context.loop().execute(() -> {
             on(event);
@@ -294,12 +300,15 @@ public final class PartitionRuntime {
         });
     }
 
-    /** Takes a batch; false where the loop has too much to do, the work is not kept then. Any thread. */
+    /** Submits a batch. Returns false and drops it if the loop is overloaded. Any thread. */
     public boolean produce(ProduceWork work) {
         return context.loop().tryExecute(() -> requests.produce(work), () -> requests.turnAway(work));
     }
 
-    /** The same for a client's batch, which is refused if its producer is new and the broker has too many. */
+    /**
+     * Submits a client's batch, which is refused if its producer is new and the broker has too many. Returns false if
+     * the loop is overloaded.
+     */
     public boolean produce(ProduceWork work, Supplier<Tenant> tenant, String clientId) {
         return context.loop()
                 .tryExecute(
@@ -391,7 +400,10 @@ public final class PartitionRuntime {
         return null;
     }
 
-    /** A leader's answers follow this effect, and may leave on another thread before the turn ends. */
+    /**
+     * Publishes a leader's view at once, because the produce responses that follow may be sent by another thread before
+     * the turn ends.
+     */
     private void highWatermarkChanged() {
         hasViewChanged = true;
         if (replica.isLeader()) {
@@ -413,7 +425,10 @@ public final class PartitionRuntime {
         }
     }
 
-    /** Ends the turn: the replica sends and answers, a flush starts, watchers are told. Loop only. */
+    /**
+     * Ends the turn: lets the replica send messages and responses, starts a flush, and notifies the watchers. Loop
+     * only.
+     */
     void endTurn() {
         if (isStopped) {
             return;
@@ -504,14 +519,17 @@ public final class PartitionRuntime {
         }
     }
 
-    /** A reader could not read; what a damaged log means for the replica is seen to. Any thread. */
+    /** Reports a failed read if the cause is damage to this replica's files. Any thread. */
     public void readFailed(IOException failed) {
         if (Ports.StorageFailures.isOfOneReplica(failed)) {
             context.readFailed(failed);
         }
     }
 
-    /** The log has damage that cannot be repaired in place, so the replica is refilled if it can be spared. Any thread. */
+    /**
+     * Reports damage that cannot be repaired in place. The replica is refilled if another has all committed records.
+     * Any thread.
+     */
     public void giveUp(IOException damage) {
         if (Ports.StorageFailures.isOfOneReplica(damage)) {
             context.report(damage);

@@ -70,7 +70,10 @@ final class PeerEffects {
         }
     }
 
-    /** A follower that starts over cannot learn the earlier producers from the batches that it will get. */
+    /**
+     * Returns true if the response must include producer state, which a follower that starts over cannot rebuild from
+     * the batches.
+     */
     static boolean carriesProducers(ReplicaEffect.SendFollowing following) {
         return following.startOver() && following.truncateTo() > 0;
     }
@@ -84,7 +87,7 @@ final class PeerEffects {
         }
     }
 
-    /** Runs on a thread of the disk, see {@link BlockingEffects}. */
+    /** Sends the response to Follow with a producer snapshot. Runs on a disk thread; see {@link BlockingEffects}. */
     private void acceptWithProducers(FollowerStream stream, ReplicaEffect.SendFollowing following) {
         try {
             byte[] producers = ProducerSnapshot.encode(
@@ -148,7 +151,10 @@ final class PeerEffects {
                         partition.loop().clock().nowMs());
     }
 
-    /** An estimate, so that a follower that lacks little does not reserve a whole message. */
+    /**
+     * Estimates the log's size from this offset on, so that a follower that lacks little does not reserve a whole
+     * message.
+     */
     private long bytesFrom(long offset) {
         double share = (double) (log.logEndOffset() - offset) / Math.max(1, log.logEndOffset() - log.firstOffset());
         return (long) Math.ceil(share * log.sizeBytes());

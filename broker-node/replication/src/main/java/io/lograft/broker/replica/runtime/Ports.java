@@ -11,12 +11,12 @@ import java.io.IOException;
 import java.util.concurrent.Executor;
 
 /**
- * The parts of the broker that a partition's runtime uses besides its log.
+ * The broker components that a replica's runtime uses besides its log.
  *
- * @param followers streams from followers
- * @param leaders streams to leaders
- * @param threads of the disk that the logs are on
- * @param diskBudget of the disk that the logs are on
+ * @param followers the streams from followers
+ * @param leaders the streams to leaders
+ * @param threads the I/O threads of the replica's disk
+ * @param diskBudget the free space of the replica's disk
  */
 public record Ports(
         ReplicationServer followers,
@@ -28,7 +28,7 @@ public record Ports(
         BrokerMetrics metrics,
         CoordinatorPort coordinators) {
 
-    /** For replicas that take no transactions. */
+    /** Creates the dependencies for replicas without transactions. */
     public Ports(
             ReplicationServer followers,
             LeaderConnections leaders,
@@ -58,13 +58,10 @@ public record Ports(
         /** The directory has failed, and is not used again. */
         void failed(String what, IOException cause);
 
-        /**
-         * The files of one replica hold something else than what was written, or cannot be used; all else in the
-         * directory is sound.
-         */
+        /** Reports that one replica's files are corrupt or unusable, while the rest of the directory is intact. */
         void damaged(PartitionId partition, TopicPartition name, IOException damage);
 
-        /** An operation on a replica's files failed: tells of the replica or of the directory, whichever it is. */
+        /** Reports a failed file operation as a damaged replica or a failed directory, depending on its cause. */
         default void report(PartitionId partition, TopicPartition name, IOException failure) {
             if (isOfOneReplica(failure)) {
                 damaged(partition, name, failure);
@@ -73,12 +70,12 @@ public record Ports(
             }
         }
 
-        /** The same for a read that is repeated later. */
+        /** Reports a failed read that will be retried. By default this calls {@link #report}. */
         default void readFailed(PartitionId partition, TopicPartition name, IOException failure) {
             report(partition, name, failure);
         }
 
-        /** True where the other replicas of the directory go on. */
+        /** Returns true if the failure affects only one replica, not the whole directory. */
         static boolean isOfOneReplica(IOException failure) {
             return failure instanceof CorruptLogException || DiskFault.of(failure) == DiskFault.FILE;
         }

@@ -13,18 +13,18 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /**
- * A batch on its way into a partition.
+ * A request to append one record batch to a partition.
  *
- * @param batch one validated record batch; the partition takes it over and writes offset and epoch into it
- * @param header of the batch, as sent
+ * @param batch a validated batch; the partition takes ownership, and writes the offset and epoch into it
+ * @param header the batch's header, as sent
  * @param arrivedNs {@link System#nanoTime} when the batch arrived
  * @param timeoutMs how long to wait for acks=all
  * @param clientLeaderEpoch the leader epoch that the client knows, -1 for no check
- * @param sequences what the client said of its sequences beside the batch
- * @param atOffset the only offset that a batch of another log may get, with which it keeps its times; {@link
- *     ReplicaEvent.Produced#AT_LOG_END} for a new batch
- * @param transaction null for a batch that belongs to no transaction
- * @param reply called exactly once, on the partition's loop; must only collect
+ * @param sequences the sequence information sent with the batch
+ * @param atOffset the required offset of a batch copied from another log, which also keeps its timestamps;
+ *     {@link ReplicaEvent.Produced#AT_LOG_END} for a new batch
+ * @param transaction null for a non-transactional batch
+ * @param reply called exactly once, on the partition's loop; must only buffer the response
  * @param stream flushed at the end of the loop's batch after a reply
  */
 public record ProduceWork(
@@ -57,7 +57,7 @@ public record ProduceWork(
         this(batch, header, acks, arrivedNs, timeoutMs, clientLeaderEpoch, sequences, atOffset, null, reply, stream);
     }
 
-    /** A new batch. */
+    /** Creates a request for a non-transactional batch that is appended at the log end. */
     public ProduceWork(
             ByteBuffer batch,
             BatchHeader header,
@@ -81,7 +81,7 @@ public record ProduceWork(
                 stream);
     }
 
-    /** Of a client that said nothing beside the batch. */
+    /** Creates a request for a batch that was sent without additional sequence information. */
     public ProduceWork(
             ByteBuffer batch,
             BatchHeader header,
@@ -94,7 +94,7 @@ public record ProduceWork(
         this(batch, header, acks, arrivedNs, timeoutMs, clientLeaderEpoch, SentSequences.NONE, reply, stream);
     }
 
-    /** The marker of a decision; {@code write} says who wants it written. */
+    /** Creates a request to append a transaction marker. {@code write} identifies its origin. */
     static ProduceWork ofMarker(
             TransactionalWrite write, TransactionDecision decision, long wallMs, Consumer<ProduceOutcome> reply) {
         ByteBuffer batch = decision.marker().toBatch(wallMs);
@@ -112,7 +112,10 @@ public record ProduceWork(
                 NO_STREAM);
     }
 
-    /** A copy that outlives the client's answer, which releases the memory of the batch. */
+    /**
+     * Returns a copy with its own buffer and no callback, because responding to the client releases the original's
+     * memory.
+     */
     ProduceWork withoutClient() {
         ByteBuffer copy =
                 ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
@@ -135,10 +138,10 @@ public record ProduceWork(
         return atOffset != ReplicaEvent.Produced.AT_LOG_END;
     }
 
-    /** Takes the outcome. */
+    /** Receives the result of the request. */
     @FunctionalInterface
     public interface Reply {
-        /** Tells how the batch ended; {@code logAppendTimeMs} is -1 unless the broker gave the records their time. */
+        /** Reports the result. {@code logAppendTimeMs} is -1 unless the broker has timestamped the records. */
         void complete(ProduceOutcome outcome, long logAppendTimeMs);
     }
 }

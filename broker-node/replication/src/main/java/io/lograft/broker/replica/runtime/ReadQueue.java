@@ -5,8 +5,8 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 
 /**
- * Runs the reads of segments for followers in order. It pauses while the loops have yet to send much of what was read, so
- * a thousand partitions that catch up take no more memory than a few. Safe for use by several threads.
+ * Queues a leader's segment reads for followers, and starts them in order. It pauses while too many read bytes are
+ * unsent, so a thousand partitions that catch up use no more memory than a few. Thread-safe.
  */
 public final class ReadQueue {
     static final int THREADS = 2;
@@ -23,7 +23,7 @@ public final class ReadQueue {
         this.threads = threads;
     }
 
-    /** The callers bound the queue: a partition has one read for each follower. */
+    /** Queues a read. The callers bound the queue: a partition has at most one read for each follower. */
     void submit(Runnable read) {
         synchronized (this) {
             waiting.add(read);
@@ -31,7 +31,7 @@ public final class ReadQueue {
         startWaiting();
     }
 
-    /** A read keeps so many bytes in memory until {@link #release}. */
+    /** Counts bytes that a read keeps in memory until {@link #release}. */
     synchronized void hold(int bytes) {
         unsentBytes += bytes;
     }
@@ -60,7 +60,7 @@ public final class ReadQueue {
         return take();
     }
 
-    /** Null if no read may begin now. */
+    /** Returns the next read, or null if none may start now. */
     private synchronized Runnable take() {
         if (waiting.isEmpty() || runningCount == THREADS || unsentBytes >= UNSENT_BYTES_MAX) {
             return null;

@@ -31,11 +31,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A replica's side of remote storage. It shows the log to the uploader, keeps a deletion of records waiting until the
- * quorum has committed it, and keeps a replica from leading while its log lacks uploaded records or
- * their outcomes, or ends below the floor of its {@link OffsetGaps}.
+ * Connects one replica to remote storage. It describes the log to the uploader, and holds delete-records requests until
+ * the quorum has committed the new start. It also delays the replica's leadership while its log lacks uploaded records
+ * or transaction outcomes, or ends below the floor of its {@link OffsetGaps}.
  *
- * <p>Owned by: partition loop, but for the public methods, which any thread may call.
+ * <p>Owned by: partition loop, except for the public methods, which any thread may call.
  */
 public final class RemotePart {
     private static final Logger LOG = LoggerFactory.getLogger(RemotePart.class);
@@ -132,7 +132,10 @@ public final class RemotePart {
                 && (outcomesEpoch == leaderEpoch || openBelowRemoteEnd().isEmpty());
     }
 
-    /** Uploads end at the last stable offset. So these transactions have ended, and this log has lost their markers. */
+    /**
+     * Returns the open transactions in the uploaded range. Uploads end at the last stable offset, so these have ended
+     * and this log has lost their markers.
+     */
     private List<ProducerStatus> openBelowRemoteEnd() {
         if (spec.config().mode() == TierConfig.Mode.DISCARD || !spec.span().hasRecords()) {
             return List.of();
@@ -143,7 +146,10 @@ public final class RemotePart {
                 .toList();
     }
 
-    /** All that was uploaded had been committed. So only an unclean election or a restore makes this true. */
+    /**
+     * Returns true if the local log lacks uploaded records. Those were committed, so this happens only after an unclean
+     * election or a restore.
+     */
     public boolean lacksUploads() {
         if (spec.config().mode() == TierConfig.Mode.DISCARD) {
             return false;
@@ -190,7 +196,10 @@ public final class RemotePart {
 
     // ---- deletions of records
 
-    /** A tier's start moves first, and the local log follows it. Otherwise the tier would get a gap. */
+    /**
+     * Advances a leader's log start. For a tiered log the remote start moves first, because remote storage would
+     * otherwise get a gap.
+     */
     void advanceStart(long offset) {
         if (isStopped || !replica.isLeader()) {
             return;
@@ -269,7 +278,7 @@ public final class RemotePart {
 
     // ---- for the uploader
 
-    /** The log as it is now; empty unless the replica leads in this epoch. */
+    /** Returns a snapshot of the log, or empty unless the replica leads in this epoch. */
     public CompletableFuture<Optional<LocalLog>> look(int leaderEpoch) {
         return CompletableFuture.supplyAsync(
                 () -> !isStopped && leads(leaderEpoch) ? Optional.of(localLog()) : Optional.empty(), partition.loop());
@@ -302,15 +311,15 @@ public final class RemotePart {
     }
 
     /**
-     * Empties the log of a waiting replica, which then goes on at an offset. It leads once its log reaches the remote
-     * end, and has no open transaction below it. The result is false if the replica does not wait in this epoch, or its
-     * disk has failed or is full.
+     * Empties the log of a replica that waits to lead, and restarts it at an offset. The replica leads once its log
+     * reaches the remote end and has no open transaction below it. The result is false if it is not waiting in this
+     * epoch, or its disk is full or has failed.
      */
     public CompletableFuture<Boolean> startAt(int leaderEpoch, long offset, List<ProducerStates.Entry> producers) {
         return fromLoop(() -> startOver(leaderEpoch, offset, producers));
     }
 
-    /** Appends batches of a backup after {@link #startAt}, with the same result. */
+    /** Appends batches of a backup after {@link #startAt}. The result is false if they could not be appended. */
     public CompletableFuture<Boolean> refill(int leaderEpoch, ByteBuffer batches) {
         return fromLoop(() -> change(leaderEpoch, () -> append(batches), this::flush));
     }
@@ -321,7 +330,10 @@ public final class RemotePart {
                 () -> awaits(leaderEpoch) ? openBelowRemoteEnd() : List.of(), partition.loop());
     }
 
-    /** Appends the markers that remote storage yields for those, and lets the replica lead. The result is as above. */
+    /**
+     * Appends the markers found in remote storage for {@link #unendedTransactions}, and lets the replica lead. The
+     * result is as for {@link #startAt}.
+     */
     public CompletableFuture<Boolean> endTransactions(int leaderEpoch, List<TransactionMarker> markers) {
         return fromLoop(() -> end(leaderEpoch, markers));
     }
@@ -334,7 +346,7 @@ public final class RemotePart {
         return change(leaderEpoch, () -> appendGap(leaderEpoch) && appendMarkers(leaderEpoch, markers), this::flush);
     }
 
-    /** After a failure, the next tick tries again. */
+    /** Fills the offset gap with empty batches. After a failure, the next tick retries. */
     private void skipGap(int leaderEpoch) {
         var unused = change(leaderEpoch, () -> appendGap(leaderEpoch), this::flush);
     }

@@ -7,10 +7,10 @@ import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.RemoteExtent;
 
 /**
- * What the metadata say of a replica's remote storage.
+ * A partition's remote storage settings and uploaded range, from the cluster metadata.
  *
- * @param span the committed objects
- * @param isBackup they are the copy of a compacted log, and clients do not read them
+ * @param span the range of the committed objects
+ * @param isBackup the objects are a backup of a compacted log, which clients do not read
  */
 public record RemoteSpec(TierConfig config, RemoteSpan span, long sizeBytes, boolean isBackup) {
     public static final RemoteSpec NONE = new RemoteSpec(TierConfig.DEFAULTS, RemoteSpan.NONE, 0, false);

@@ -10,9 +10,9 @@ import java.io.IOException;
 import java.util.function.Consumer;
 
 /**
- * The things that all parts of one {@link PartitionRuntime} use.
+ * The log, loop and dependencies that all components of one {@link PartitionRuntime} share.
  *
- * @param events delivers to the replica; loop only
+ * @param events delivers events to the replica; loop only
  */
 record ReplicaContext(
         PartitionId id,
@@ -32,7 +32,7 @@ record ReplicaContext(
         loop.lendLog(() -> outcomeOf(work, done, failed), Runnable::run);
     }
 
-    /** The same at once, for work that does not wait. */
+    /** Runs non-blocking work and its callback immediately, on the loop. */
     <T> void onLoop(DiskWork<T> work, Consumer<T> done, Consumer<IOException> failed) {
         outcomeOf(work, done, failed).run();
     }
@@ -55,12 +55,15 @@ record ReplicaContext(
         ports.failures().report(id, name, failed);
     }
 
-    /** The same for a read that is repeated later, so that the damage may be repaired in place first. Any thread. */
+    /** Reports a failed read that will be retried, so that the damage may first be repaired in place. Any thread. */
     void readFailed(IOException failed) {
         ports.failures().readFailed(id, name, failed);
     }
 
-    /** Reports, and stops the replica. A corrupt log goes on with its readable part until it is given up. */
+    /**
+     * Reports a failure and stops the replica. A corrupt log instead keeps serving its readable part until it is
+     * declared lost.
+     */
     void storageFailed(IOException failed) {
         report(failed);
         if (!(failed instanceof CorruptLogException)) {

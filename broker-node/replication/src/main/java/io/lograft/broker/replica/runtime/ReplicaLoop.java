@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * One replica's share of its partition loop. A change of the log that waits for the disk, such as a truncation, runs on a
- * thread of that disk. The replica's tasks wait meanwhile, in their order, so the log still has one owner at a time. The
- * loop goes on with its other replicas and its sockets. Owned by: partition loop, but any thread may send tasks.
+ * Runs one replica's tasks on its shared partition loop. For a blocking change, such as a truncation, it lends the log
+ * to a disk thread. The replica's tasks queue up meanwhile, so the log has one owner at a time, and the loop continues
+ * with its other replicas and sockets. Owned by: partition loop, but any thread may submit tasks.
  */
 final class ReplicaLoop implements Executor {
     /** New work is refused while so many tasks wait for the log. */
@@ -22,7 +22,7 @@ final class ReplicaLoop implements Executor {
     private final EventLoop loop;
     private final Executor disk;
     private final Runnable logReturned;
-    /** The first is under way. */
+    /** The queued blocking changes. The first is running. */
     private final Queue<Runnable> changes = new ArrayDeque<>(0);
 
     private final Queue<Runnable> waiting = new ArrayDeque<>(0);
@@ -30,7 +30,7 @@ final class ReplicaLoop implements Executor {
 
     private boolean isTurningAway;
 
-    /** A client's request, which has an answer that needs no log. */
+    /** A client's request that can be refused without access to the log. */
     private record Refusable(Runnable task, Runnable refusal) implements Runnable {
         @Override
         public void run() {
@@ -59,14 +59,17 @@ final class ReplicaLoop implements Executor {
         return !isFull && loop.tryExecute(() -> runWithLog(task));
     }
 
-    /** The same for a request that gets its {@code refusal} instead, after {@link #turnAwayIfStuck}. */
+    /**
+     * Submits a request unless the loop is overloaded. Its {@code refusal} runs instead if {@link #turnAwayIfStuck} has
+     * found the disk stuck.
+     */
     boolean tryExecute(Runnable task, Runnable refusal) {
         return tryExecute(new Refusable(task, refusal));
     }
 
     /**
-     * If the present change is still under way after a while, runs {@code stuck} and refuses requests until the log is back.
-     * Loop only.
+     * If the current change is still running after a short timeout, runs {@code stuck} and refuses requests until the
+     * change ends. Loop only.
      */
     void turnAwayIfStuck(Runnable stuck) {
         Runnable change = changes.peek();

@@ -15,8 +15,8 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * The questions about a replica that only its loop can answer. Any thread may ask, and the answer comes on the loop. A
- * method returns false if the loop has too much to do, and no answer follows then.
+ * Runs queries of a replica's state on its partition loop. Any thread may submit one, and the callback runs on the
+ * loop. If the loop is overloaded, a method returns false and never calls back.
  */
 public final class ReplicaQueries {
     private final ReplicaContext context;
@@ -31,17 +31,17 @@ public final class ReplicaQueries {
         this.isStopped = isStopped;
     }
 
-    /** Asks what a fetch may get. */
+    /** Checks whether a fetch may read from this offset, and how far. */
     public boolean judgeFetch(long offset, int clientLeaderEpoch, int lastReadEpoch, Consumer<FetchVerdict> answer) {
         return judge(() -> replica.judgeFetch(offset, clientLeaderEpoch, lastReadEpoch), answer);
     }
 
-    /** Asks what a question for the end of the log gets. */
+    /** Queries the end offset that may be reported to clients. */
     public boolean judgeEnd(int clientLeaderEpoch, Consumer<FetchVerdict> answer) {
         return judge(() -> replica.judgeEnd(clientLeaderEpoch), answer);
     }
 
-    /** Asks for {@link PartitionReplica#judgeLeadership}. */
+    /** Runs {@link PartitionReplica#judgeLeadership} on the loop. */
     public boolean judgeLeadership(int clientLeaderEpoch, Consumer<FetchVerdict> answer) {
         return judge(() -> replica.judgeLeadership(clientLeaderEpoch), answer);
     }
@@ -68,17 +68,17 @@ public final class ReplicaQueries {
                 ErrorCode.NOT_LEADER, context.name() + " is no longer here", Optional.empty(), -1, -1, -1, -1);
     }
 
-    /** Asks for {@link PartitionReplica#endOfEpoch}. */
+    /** Runs {@link PartitionReplica#endOfEpoch} on the loop. */
     public boolean endOfEpoch(int leaderEpoch, LongConsumer answer) {
         return context.loop().tryExecute(() -> answer.accept(replica.endOfEpoch(leaderEpoch)));
     }
 
-    /** Asks for the producers that the log knows. */
+    /** Queries the producers that the log knows. */
     public boolean producers(Consumer<List<ProducerStatus>> answer) {
         return context.loop().tryExecute(() -> answer.accept(log.producers()));
     }
 
-    /** Asks for the last batch of the first of these producers that is known. */
+    /** Queries the last batch of the first known producer in the list. */
     public boolean lastOf(List<Long> producerIds, Consumer<Optional<ProducerStates.Entry>> answer) {
         return context.loop()
                 .tryExecute(() -> answer.accept(producerIds.stream()

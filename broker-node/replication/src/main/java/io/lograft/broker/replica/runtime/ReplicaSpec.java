@@ -10,11 +10,11 @@ import io.lograft.model.TopicPartition;
 import java.util.Set;
 
 /**
- * One replica of this broker as the metadata want it.
+ * The desired state of one local replica, derived from the cluster metadata.
  *
- * @param produce what batches from clients must be like
- * @param joining whom a leader here sends what has been written before at a limited rate only
- * @param isInternal the mark that the metadata give to a topic that a broker created for a coordinator
+ * @param produce the validation rules for clients' batches
+ * @param joining the followers whose catch-up this replica throttles as leader
+ * @param isInternal a broker created the topic for a coordinator
  */
 public record ReplicaSpec(
         PartitionId id,
@@ -27,7 +27,7 @@ public record ReplicaSpec(
         RemoteSpec remote,
         OffsetGaps gaps) {
 
-    /** Without remote storage. */
+    /** Creates a specification without remote storage. */
     public ReplicaSpec(
             PartitionId id,
             TopicPartition name,
@@ -39,7 +39,7 @@ public record ReplicaSpec(
         this(id, name, log, produce, configuration, joining, isInternal, RemoteSpec.NONE, OffsetGaps.NONE);
     }
 
-    /** Where no replica joins at a limited rate. */
+    /** Creates a specification without remote storage or throttled followers. */
     public ReplicaSpec(
             PartitionId id,
             TopicPartition name,

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks after the files of a running replica: retention, checkpoints, the work of the compactor, and the last flush.
- * Owned by: partition loop, but for the methods that say "any thread".
+ * Maintains the files of a running replica: retention, checkpoints, access for the compactor, and the final flush.
+ * Owned by: partition loop, except for methods marked "any thread".
  */
 public final class ReplicaStorage {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaStorage.class);
@@ -38,7 +38,7 @@ public final class ReplicaStorage {
         this.deleter = new SegmentDeleter(context);
     }
 
-    /** Something to be done with the log, while nothing else changes it. */
+    /** A task that runs with exclusive access to the log. */
     public interface LogWork<T> {
         T on(PartitionLog log, long highWatermark) throws IOException;
     }
@@ -97,7 +97,7 @@ public final class ReplicaStorage {
         return point;
     }
 
-    /** How it is now; null for a replica that has stopped. Any thread. */
+    /** Returns the current checkpoint values, or null if the replica has stopped. Any thread. */
     public CompletableFuture<LogDirectory.Checkpoint> state() {
         CompletableFuture<LogDirectory.Checkpoint> point = new CompletableFuture<>();
         context.loop().execute(() -> point.complete(isStopped ? null : checkpointNow()));
@@ -143,7 +143,8 @@ public final class ReplicaStorage {
     }
 
     /**
-     * Has something done with the log, for a thread that waits for it; null for a replica that has stopped. Any thread.
+     * Runs a task on the loop with exclusive access to the log. The result is null if the replica has stopped. Any
+     * thread.
      */
     public <T> CompletableFuture<T> withLog(LogWork<T> work) {
         CompletableFuture<T> done = new CompletableFuture<>();
@@ -152,7 +153,10 @@ public final class ReplicaStorage {
         return done;
     }
 
-    /** The same for work that waits for the disk, which runs on a thread of that disk. */
+    /**
+     * Runs a blocking task on a disk thread with exclusive access to the log. The result is null if the replica has
+     * stopped.
+     */
     public <T> CompletableFuture<T> withLogOnDisk(LogWork<T> work) {
         CompletableFuture<T> done = new CompletableFuture<>();
         context.loop()
@@ -171,12 +175,12 @@ public final class ReplicaStorage {
         work.completeExceptionally(failed);
     }
 
-    /** Nothing may take the place of the log's files while they are copied, or may again. Any thread. */
+    /** Forbids or allows replacing the log's files. It is forbidden while they are being copied. Any thread. */
     public CompletableFuture<Void> holdFiles(boolean held) {
         return CompletableFuture.runAsync(() -> areFilesHeld = held, context.loop());
     }
 
-    /** True while {@link #holdFiles} says so. Any thread. */
+    /** Returns the state last set by {@link #holdFiles}. Any thread. */
     public boolean areFilesHeld() {
         return areFilesHeld;
     }

@@ -37,12 +37,12 @@ final class RetentionCheck {
         }
     }
 
-    /** False where records are kept by their keys alone. */
+    /** Returns true if the cleanup policy includes {@code delete}. */
     boolean deletes() {
         return config.deletes();
     }
 
-    /** False where nothing may go for its age. */
+    /** Returns false if the clock cannot be trusted, which suspends time-based deletion. */
     boolean isClockSound() {
         return pace.isClockSound().getAsBoolean();
     }

@@ -15,6 +15,9 @@ public interface RetentionHold {
     /** Retention keeps the records from this offset on. */
     long heldFrom();
 
-    /** Tells what retention would delete now. The hold must let go of it within a bounded time. */
+    /**
+     * Reports that retention would delete the records below this offset. The hold must release them within a bounded
+     * time.
+     */
     void expiredBelow(long offset);
 }

@@ -3,11 +3,11 @@ package io.lograft.broker.replica.runtime;
 import java.util.function.BooleanSupplier;
 
 /**
- * How often retention looks, and whether it may believe the clock.
+ * How often retention is checked, and whether it may trust the clock.
  *
- * @param intervalMs between two looks at a partition ({@code log.retention.check.interval.ms})
- * @param isClockSound false while this broker's clock and the controller's disagree, or the latter's is not known: then
- *     nothing is deleted for its age. Called by any thread
+ * @param intervalMs the time between two checks of a partition ({@code log.retention.check.interval.ms})
+ * @param isClockSound false while this broker's clock disagrees with the controller's, or that is unknown. Nothing is
+ *     then deleted by age. Called by any thread.
  */
 public record RetentionPace(long intervalMs, BooleanSupplier isClockSound) {
     public RetentionPace {

@@ -64,7 +64,7 @@ final class SegmentDeleter {
         deleteNext();
     }
 
-    /** Runs the task once no deletion is under way. Segments that still wait go when the log is opened again. */
+    /** Runs the task once no deletion is running. Queued segments are deleted when the log is next opened. */
     void stop(Runnable whenIdle) {
         work.stop(whenIdle);
     }

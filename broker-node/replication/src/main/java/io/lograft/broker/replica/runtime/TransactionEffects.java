@@ -57,7 +57,10 @@ final class TransactionEffects {
                 .thenAccept(reply -> mailbox.accept(new ReplicaEvent.CoordinatorAnswered(question, reply)));
     }
 
-    /** If the marker is refused and the transaction stays open, the leader's next review asks again. */
+    /**
+     * Appends the marker of an orphaned transaction. If that is refused, the leader's next review queries the
+     * coordinator again.
+     */
     private void end(TransactionalWrite.OrphanEnd end) {
         requests.produce(ProduceWork.ofMarker(
                 end, end.decision(), partition.loop().clock().wallMs(), outcome -> {

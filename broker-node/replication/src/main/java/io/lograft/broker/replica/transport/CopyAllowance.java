@@ -1,26 +1,26 @@
 package io.lograft.broker.replica.transport;
 
 /**
- * How many bytes one replica that catches up may get now. It gets what it has reserved at the {@link CopyThrottle}. Unless
- * its reassignment has a throttle of its own, it also gets as much as producers write, so it catches up however busy
- * the partition is. Owned by: partition loop.
+ * Limits the bytes that a leader sends to one replica that is catching up. The replica gets what it has reserved at the
+ * {@link CopyThrottle}. Unless its reassignment has a separate throttle, it also gets as much as producers write, so
+ * that it catches up under any load. Owned by: partition loop.
  */
 public final class CopyAllowance {
-    /** The longest time until the next look, as the rates may be others by then. */
+    /** The longest wait before the next attempt, since the rates may change. */
     static final long WAIT_MS_MAX = 1_000;
 
-    /** What was written while the replica did not ask for this long is old, and is throttled. */
+    /** Records written while the replica requested nothing for this long earn no credit, and are throttled. */
     private static final long ABSENT_MS = 5 * WAIT_MS_MAX;
 
     private final CopyThrottle throttle;
     private CopyThrottle.Reservation reservation;
-    /** Negative after a batch that was larger than the allowance. */
+    /** The bytes that may be sent. Negative after a batch that was larger than the credit. */
     private long creditBytes;
 
     private long logBytes;
     private long askedMs = Long.MIN_VALUE;
 
-    /** Either bytes to send now, or the time after which to ask again. */
+    /** Either the bytes to send now, or the time to wait before the next attempt. */
     public record Turn(int bytes, long waitMs) {}
 
     public CopyAllowance(CopyThrottle throttle) {
@@ -28,7 +28,7 @@ public final class CopyAllowance {
     }
 
     /**
-     * Asks for bytes. The caller then tells {@link #sent}.
+     * Requests permission to send bytes. The caller then reports the actual size to {@link #sent}.
      *
      * @param logBytesNow the size of the leader's log
      */

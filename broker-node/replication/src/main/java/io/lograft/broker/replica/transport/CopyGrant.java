@@ -1,12 +1,12 @@
 package io.lograft.broker.replica.transport;
 
 /**
- * How fast a broker takes old records from one leader.
+ * The rate of catch-up replication that a follower's broker grants to one leader.
  *
- * @param bytesPerSecond 0 for any rate
- * @param share of that rate that the leader may use now. It is below 1 while the receiver's commits are slow
+ * @param bytesPerSecond 0 for unlimited
+ * @param share the fraction of that rate that the leader may use now; below 1 while the receiver's commits are slow
  */
 public record CopyGrant(long bytesPerSecond, double share) {
-    /** Applies until the receiver has answered. */
+    /** The grant that applies until the receiver has sent one. */
     static final CopyGrant NONE = new CopyGrant(0, 1);
 }

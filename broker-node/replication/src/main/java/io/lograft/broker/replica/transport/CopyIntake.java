@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Divides the rate at which this broker receives old records among the leaders that are sending some. Each learns its
- * part with the next acknowledgement. Safe for use by several threads.
+ * Divides this broker's inbound rate limit for catch-up replication among the leaders that are sending. Each learns its
+ * share with the next acknowledgement. Thread-safe.
  */
 public final class CopyIntake {
     /** A leader that has sent nothing for this long leaves its part to the others. */
@@ -27,12 +27,12 @@ public final class CopyIntake {
         share = usableShare;
     }
 
-    /** All messages with old records that have ever arrived. */
+    /** Returns the total number of catch-up messages with records that have arrived. */
     synchronized long receivedCount() {
         return receivedCount;
     }
 
-    /** The leader has sent old records. Returns how fast it may go on. */
+    /** Records a catch-up message from a leader, and returns that leader's new rate. */
     synchronized CopyGrant received(BrokerId leader, long nowMs) {
         receivedCount++;
         heardMs.put(leader, nowMs);

@@ -1,8 +1,8 @@
 package io.lograft.broker.replica.transport;
 
 /**
- * Sets how fast one broker sends and receives old records. Both slow down while the broker takes part in a copy and its
- * commits are slow. For one thread, but any may ask for the {@link #share}.
+ * Adjusts a broker's send and receive limits for catch-up replication. Both are reduced while the broker is copying
+ * replicas and its commits are slow. Used by one thread, but any may read {@link #share}.
  */
 public final class CopyRates {
     private final CopyThrottle throttle;
@@ -18,9 +18,9 @@ public final class CopyRates {
     }
 
     /**
-     * To be called once a second, before {@link #limit}.
+     * Updates the slowdown. Must be called once a second, before {@link #limit}.
      *
-     * @param commitMs the mean time of a commit since the last call; NaN if there was none
+     * @param commitMs the mean commit latency since the last call; NaN if there was no commit
      */
     public void observe(double commitMs) {
         long reservedNow = throttle.reservedBytes();

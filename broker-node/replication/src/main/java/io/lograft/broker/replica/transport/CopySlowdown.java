@@ -1,8 +1,8 @@
 package io.lograft.broker.replica.transport;
 
 /**
- * Slows a broker's copies down while its commits are slow. It learns the usual commit time while nothing is copied. Pure;
- * for one thread, which calls it once a second.
+ * Decides how much to slow down catch-up replication while a broker's commits are slow. It learns the usual commit
+ * latency mainly while nothing is being copied. Pure; one thread calls it once a second.
  */
 final class CopySlowdown {
     /** Copies never stop, as producers are not safe either while a replica is missing. */
@@ -11,7 +11,9 @@ final class CopySlowdown {
     private static final double RECOVERY_STEP = 0.1;
     private static final double SLOW_FACTOR = 1.5;
 
-    /** Fast commits vary by more than their usual time, and no producer minds. */
+    /**
+     * Smaller increases are ignored: fast commits vary by more than their usual latency, which does not harm producers.
+     */
     private static final double SLOW_MS_MIN = 2;
 
     private static final double LEARNING_WEIGHT = 0.05;

@@ -5,11 +5,11 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Limits the old records that this broker sends to replicas that catch up. Bytes are reserved before they are sent, and
- * reservations are served in their order. Safe for use by several threads.
+ * Limits the rate at which this broker sends records to replicas that are catching up. Bytes are reserved before they
+ * are sent, and reservations are served in order. Thread-safe.
  *
- * <p>A reassignment with a throttle of its own shares that rate with all others that have the same. Every other copy
- * must fit both into this broker's rate, and into the rate that its receiver grants.
+ * <p>Reassignments that specify the same throttle share that rate. All other catch-up traffic must fit into both this
+ * broker's rate and the rate that its receiver grants.
  */
 public final class CopyThrottle {
     /** A message of less is not worth its overhead. */
@@ -32,7 +32,7 @@ public final class CopyThrottle {
      */
     public record Limits(BrokerId receiver, long ownRate, CopyGrant grant) {}
 
-    /** Bytes that may be sent once all earlier ones in its lines are served. */
+    /** Bytes that may be sent once all earlier bytes in their queues are served. */
     record Reservation(long ownRate, long bytes, Map<Line, Double> places) {}
 
     /** A queue of bytes that is served at a rate. Time in which it is empty is not saved up. */
@@ -81,7 +81,7 @@ public final class CopyThrottle {
         return reservedBytes;
     }
 
-    /** How much to send at once, so that what goes out is as even as may be. */
+    /** Returns a message size that keeps the traffic smooth at the applicable rate. */
     int messageBytesMax(Limits limits) {
         long rate = limits.ownRate() > 0 ? limits.ownRate() : receiverRate(limits);
         return Math.clamp(rate / MESSAGES_PER_SECOND, MESSAGE_BYTES_MIN, Integer.MAX_VALUE);
@@ -91,7 +91,10 @@ public final class CopyThrottle {
         return limits.grant().bytesPerSecond() > 0 ? limits.grant().bytesPerSecond() : bytesPerSecond;
     }
 
-    /** One slow disk often delays the commits of both brokers, so their two reductions do not add up. */
+    /**
+     * Applies the greater of the two brokers' slowdowns. They do not add up, because one slow disk often delays the
+     * commits of both.
+     */
     private double slowedRate(Limits limits) {
         return Math.max(
                 1, receiverRate(limits) * Math.min(slowdown, limits.grant().share()));

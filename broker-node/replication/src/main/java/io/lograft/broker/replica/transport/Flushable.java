@@ -1,8 +1,8 @@
 package io.lograft.broker.replica.transport;
 
-/** Something that collects messages and sends them at once when told to. Safe for use by several threads. */
+/** A stream that buffers outgoing messages, and sends them together when it is flushed. Thread-safe. */
 public interface Flushable {
 
-    /** Sends what was collected; nothing where there is none. */
+    /** Sends the buffered messages, if any. */
     void flush();
 }

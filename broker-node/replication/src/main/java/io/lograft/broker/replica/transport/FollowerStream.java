@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The leaders' end of one stream from a follower's broker. Partition loops add messages, {@link #flush} sends them
- * together. Safe for use by several threads.
+ * The leader's end of a replication stream that a follower's broker has opened. Partition loops add messages, and
+ * {@link #flush} sends them together. Thread-safe.
  */
 public final class FollowerStream implements Flushable {
     private static final int MESSAGE_BYTES_AIM = 1 << 20;
@@ -70,7 +70,7 @@ public final class FollowerStream implements Flushable {
         return kind;
     }
 
-    /** How fast the follower's broker takes old records from this one. */
+    /** Returns the catch-up rate that the follower's broker has granted. */
     public CopyGrant grant() {
         return grant;
     }
@@ -80,8 +80,8 @@ public final class FollowerStream implements Flushable {
     }
 
     /**
-     * True while the stream takes more. Where it is false the partition is told by FollowerStreamReady once that
-     * changes.
+     * Returns true if the stream accepts more messages. Otherwise the partition gets a {@code FollowerStreamReady}
+     * event once it does.
      */
     public synchronized boolean isReadyFor(PartitionId partition) {
         if (isClosed) {
@@ -94,9 +94,7 @@ public final class FollowerStream implements Flushable {
         return false;
     }
 
-    /**
-     * Adds batches or marks. A large batch has a message to itself: together with others it might be too large for one.
-     */
+    /** Adds an append. A large one is sent in a separate message, to stay within the message size limit. */
     public synchronized void add(ReplicaAppend append) {
         if (append.getRecords().size() >= MESSAGE_BYTES_AIM) {
             flush();
@@ -105,7 +103,7 @@ public final class FollowerStream implements Flushable {
         added(append.getRecords().size());
     }
 
-    /** Adds the answer to a Follow. */
+    /** Adds the acceptance of a Follow. */
     public synchronized void add(Following following) {
         collected.addFollowings(following);
         added(following.getProducers().size());
@@ -149,7 +147,7 @@ public final class FollowerStream implements Flushable {
         followed.add(partition);
     }
 
-    /** The partitions that wait for room; they wait no more. */
+    /** Removes and returns the partitions that wait for the stream to become ready. */
     synchronized Set<PartitionId> takeBlocked() {
         Set<PartitionId> taken = new TreeSet<>(blocked);
         blocked.clear();

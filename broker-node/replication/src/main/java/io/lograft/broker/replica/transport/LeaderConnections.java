@@ -29,10 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The streams to the brokers that lead partitions which this broker follows: two to each, opened when the first
- * partition wants them, reopened with growing pauses while any still does. To brokers that may come to lead one
- * ({@link #keepOpen}) they are open beforehand, so that writes need not wait for that when leadership moves. Its state
- * is owned by the loop given to it; the public methods may be called by any thread.
+ * Maintains this broker's replication streams to partition leaders, two for each leading broker. They are opened on
+ * first use, and reopened with backoff while any partition needs them. Streams to potential leaders ({@link #keepOpen})
+ * are opened in advance, so that writes do not wait for them after a leader change. State is owned by the given loop;
+ * the public methods may be called by any thread.
  */
 public final class LeaderConnections implements AutoCloseable {
     private static final MethodDescriptor<ReplicateRequest, LeaderMessage> REPLICATE =
@@ -52,9 +52,9 @@ public final class LeaderConnections implements AutoCloseable {
     private boolean isClosed;
 
     /**
-     * Opens nothing yet.
+     * Creates the instance without opening any stream.
      *
-     * @param hello this broker's introduction, without the kind of stream; asked for at each opening
+     * @param hello supplies this broker's Hello, without the stream kind, whenever a stream is opened
      */
     public LeaderConnections(
             EventLoop loop, PeerChannels channels, ReplicaInbox inbox, Supplier<ReplicateRequest.Hello> hello) {
@@ -64,7 +64,7 @@ public final class LeaderConnections implements AutoCloseable {
         this.hello = hello;
     }
 
-    /** Limits the receiving of old records. */
+    /** Returns the throttle for inbound catch-up traffic. */
     public CopyIntake intake() {
         return intake;
     }
@@ -74,7 +74,7 @@ public final class LeaderConnections implements AutoCloseable {
         return Optional.ofNullable(streams.get(streamId));
     }
 
-    /** The partition follows this broker from now on; it is told of each stream that is or gets open. */
+    /** Registers a partition that follows this leader. It is notified of each stream that is open or opens later. */
     public void connect(BrokerId leader, PartitionId partition) {
         loop.execute(() -> {
             Leader entry = leaders.computeIfAbsent(leader, Leader::new);
@@ -83,12 +83,12 @@ public final class LeaderConnections implements AutoCloseable {
         });
     }
 
-    /** The partition no longer follows this broker. */
+    /** Unregisters a partition that no longer follows this leader. */
     public void disconnect(BrokerId leader, PartitionId partition) {
         loop.execute(() -> drop(leader, partition));
     }
 
-    /** The partition is no longer here. */
+    /** Unregisters a stopped replica from all leaders. */
     public void forget(PartitionId partition) {
         loop.execute(() -> {
             for (BrokerId leader : List.copyOf(leaders.keySet())) {
@@ -113,7 +113,7 @@ public final class LeaderConnections implements AutoCloseable {
         });
     }
 
-    /** Reopens all streams: they introduce this broker under a registration that has ended. */
+    /** Reopens all streams, because their Hello has an outdated broker epoch. */
     public void reopenAll() {
         loop.execute(
                 () -> leaders.values().forEach(leader -> leader.links.values().forEach(Link::renew)));

@@ -14,9 +14,9 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * A leader's message as a follower gets it. A large one has its batches in pooled memory: a new array for each message has
- * to be cleared, and is in no cache of the processor. The next message may overwrite the memory once all replicas have handled
- * their events, so they must keep none of its bytes.
+ * A {@code ReplicateResponse} received by a follower. A large one is held in pooled memory, because a new array for
+ * each message must be zeroed and misses the CPU caches. The memory is reused once all replicas have handled their
+ * events, so they must not keep any of its bytes.
  */
 final class LeaderMessage {
     /**
@@ -33,7 +33,7 @@ final class LeaderMessage {
         this.memory = memory;
     }
 
-    /** The call whose answers are such messages. */
+    /** Returns a descriptor of the Replicate call that parses responses into pooled memory. */
     static MethodDescriptor<ReplicateRequest, LeaderMessage> method(ByteBufAllocator pool) {
         MethodDescriptor<ReplicateRequest, ReplicateResponse> usual = ReplicationServiceGrpc.getReplicateMethod();
         return usual.toBuilder(usual.getRequestMarshaller(), new Reader(pool)).build();
@@ -56,7 +56,7 @@ final class LeaderMessage {
                 .anyMatch(append -> !append.getRecords().isEmpty());
     }
 
-    /** In the place of {@link #deliver}. */
+    /** Releases the memory without delivering the message. */
     void discard() {
         memory.release();
     }

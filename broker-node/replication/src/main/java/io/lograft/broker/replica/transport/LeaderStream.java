@@ -10,8 +10,8 @@ import io.lograft.proto.v1.ReplicateRequest;
 import io.lograft.proto.v1.Unfollow;
 
 /**
- * The followers' end of one stream to a leader's broker. Its messages are small and bounded by the leader's window, so
- * they are not held back by flow control. Safe for use by several threads.
+ * The follower's end of a replication stream to a leader's broker. Its messages are small and bounded by the leader's
+ * window, so they are not subject to flow control. Thread-safe.
  */
 public final class LeaderStream implements Flushable {
     private final long id;
@@ -52,25 +52,25 @@ public final class LeaderStream implements Flushable {
         observer = requests;
     }
 
-    /** Asks to follow. */
+    /** Adds a request to start replicating a partition. */
     public synchronized void add(Follow follow) {
         collected.addFollows(follow);
         hasCollected = true;
     }
 
-    /** Tells how far a replica is. */
+    /** Adds an acknowledgement of a replica's progress. */
     public synchronized void add(FollowerAck ack) {
         collected.addAcks(ack);
         hasCollected = true;
     }
 
-    /** Ends a following. */
+    /** Adds a request to stop replicating a partition. */
     public synchronized void add(Unfollow unfollow) {
         collected.addUnfollows(unfollow);
         hasCollected = true;
     }
 
-    /** Tells the leader with the next message how fast it may send old records. */
+    /** Sets the catch-up rate that the next message grants to the leader. */
     synchronized void grant(CopyGrant grant) {
         collected.setCopyBytesPerSecond(grant.bytesPerSecond()).setCopyReduction(1 - grant.share());
     }
@@ -92,7 +92,7 @@ public final class LeaderStream implements Flushable {
         }
     }
 
-    /** The call has ended or is to be ended. */
+    /** Cancels the call, unless it has already ended. */
     synchronized void close() {
         if (!isClosed) {
             isClosed = true;
@@ -102,7 +102,7 @@ public final class LeaderStream implements Flushable {
         }
     }
 
-    /** Nothing can be sent any more. */
+    /** Records that the call has ended, so that nothing more is sent. */
     synchronized void ended() {
         isClosed = true;
     }

@@ -5,11 +5,11 @@ import io.lograft.wire.WireBytes;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Batches of a log, as bytes for a message; shares the memory that they were read into. */
+/** Wraps batches read from a log in a protobuf {@code ByteString}, without copying them. */
 public final class LogBytes {
     private LogBytes() {}
 
-    /** The slices one after the other. */
+    /** Concatenates the slices. */
     public static ByteString of(List<ByteBuffer> slices) {
         ByteString bytes = ByteString.EMPTY;
         for (ByteBuffer slice : slices) {

@@ -3,7 +3,7 @@ package io.lograft.broker.replica.transport;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.model.PartitionId;
 
-/** Where events for replicas go. Safe for use by several threads; never blocks. */
+/** Delivers events from the replication streams to the local replicas. Thread-safe; never blocks. */
 public interface ReplicaInbox {
 
     /**
@@ -13,7 +13,7 @@ public interface ReplicaInbox {
      */
     boolean deliver(PartitionId partition, ReplicaEvent event, Runnable afterwards);
 
-    /** The same with nothing to do afterwards. */
+    /** Sends the event to the replica's loop. Returns false if this broker has no such replica. */
     default boolean deliver(PartitionId partition, ReplicaEvent event) {
         return deliver(partition, event, () -> {});
     }

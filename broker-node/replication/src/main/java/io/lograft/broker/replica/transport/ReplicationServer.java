@@ -33,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the streams of followers and turns what comes in on them into events. Callbacks come on network threads and
- * only hand over. Safe for use by several threads.
+ * The gRPC service that accepts followers' replication streams, and turns their messages into replica events. Callbacks
+ * run on network threads, and only pass the events on. Thread-safe.
  */
 public final class ReplicationServer extends ReplicationServiceGrpc.ReplicationServiceImplBase {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationServer.class);

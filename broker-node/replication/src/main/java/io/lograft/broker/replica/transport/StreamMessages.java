@@ -13,7 +13,7 @@ import io.lograft.wire.WireBytes;
 import java.nio.ByteBuffer;
 import java.util.function.BiConsumer;
 
-/** Turns a leader's messages into events of the replicas that they are about. */
+/** Decodes a leader's replication messages into events for the follower replicas. */
 final class StreamMessages {
     private StreamMessages() {}
 
@@ -24,7 +24,10 @@ final class StreamMessages {
         };
     }
 
-    /** Throws IllegalArgumentException, which ends the stream, at a message that no leader sends. */
+    /**
+     * Delivers each part of a response to its replica. An invalid message causes an {@code IllegalArgumentException},
+     * which ends the stream.
+     */
     static void deliver(ReplicateResponse response, long streamId, BiConsumer<PartitionId, ReplicaEvent> replicas) {
         for (Following following : response.getFollowingsList()) {
             deliver(following, streamId, replicas);

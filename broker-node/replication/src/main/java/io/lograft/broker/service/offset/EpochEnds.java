@@ -8,8 +8,8 @@ import io.lograft.model.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Answers how far the records of a leadership reach, by which a client sees whether the records that it read are still
- * there.
+ * Looks up the end offset of a leader epoch, as for Kafka's OffsetForLeaderEpoch. Clients use it to detect log
+ * truncation.
  */
 final class EpochEnds {
     private EpochEnds() {}
@@ -17,8 +17,8 @@ final class EpochEnds {
     static CompletableFuture<OffsetFinding> of(
             int leaderEpoch, PartitionRuntime partition, FetchVerdict.Committed committed) {
         if (leaderEpoch < 0 || leaderEpoch > committed.leaderEpoch()) {
-            // The barrier has shown that this leader is the newest, so the epoch is one of a deleted topic or of
-            // another cluster. Clients reset their position after this answer, and would ask for ever after an error.
+            // The barrier has confirmed this leader, so the epoch belongs to a deleted topic or another cluster.
+            // Clients reset their position after this response, but would retry forever after an error.
             return CompletableFuture.completedFuture(Found.nothing(committed.leaderEpoch()));
         }
         CompletableFuture<OffsetFinding> told = new CompletableFuture<>();

@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Answers about offsets from the logs that this broker leads. The end of a log is told only after a barrier, as a
- * deposed leader that does not know yet would tell an old one. Safe for use by several threads.
+ * Serves offset queries, such as Kafka's ListOffsets, from the logs that this broker leads. The end offset is returned
+ * only after a metadata barrier, because a deposed leader would return a stale one. Thread-safe.
  */
 public final class LeaderOffsets {
     private final PartitionRegistry partitions;
@@ -30,13 +30,13 @@ public final class LeaderOffsets {
     private final Function<PartitionRuntime, Executor> readers;
     private final RemoteTimes remote;
 
-    /** Answers from these replicas; {@code readers} runs the searches that may wait for the disk. */
+    /** Creates a lookup without remote storage. {@code readers} runs the searches that may block on the disk. */
     public LeaderOffsets(
             PartitionRegistry partitions, Leaderships leaderships, LeadershipBarrier barrier, Executor readers) {
         this(partitions, leaderships, barrier, partition -> readers, RemoteTimes.NONE);
     }
 
-    /** The same with remote storage, and with readers that depend on the replica's disk. */
+    /** Creates a lookup with remote storage, and with an executor for each replica's disk. */
     public LeaderOffsets(
             PartitionRegistry partitions,
             Leaderships leaderships,
@@ -50,7 +50,7 @@ public final class LeaderOffsets {
         this.readers = readers;
     }
 
-    /** Answers one question; a failure is a refusal, never an exception. */
+    /** Runs one query. A failure is returned as a refusal, never thrown. */
     public CompletableFuture<OffsetFinding> find(OffsetQuestion question) {
         Optional<PartitionRuntime> led = partitions.find(question.partition());
         if (led.isEmpty()) {
@@ -106,12 +106,18 @@ public final class LeaderOffsets {
         };
     }
 
-    /** About the timestamp of a record that only remote storage has, or -1. Does not wait, and downloads no record. */
+    /**
+     * Estimates the timestamp of a record that is only in remote storage, or returns -1. Does not block or download
+     * records.
+     */
     public long estimateMs(PartitionRuntime partition, long offset) {
         return remote.estimateMs(partition, offset);
     }
 
-    /** A new leader that does not know its end yet can name a record that it finds, but cannot say that there is none. */
+    /**
+     * Finds the first record at or after a timestamp. A new leader that does not know its committed end can return a
+     * match, but cannot report that there is none.
+     */
     private CompletableFuture<OffsetFinding> atOrAfter(
             long timestampMs, PartitionRuntime partition, OffsetQuestion question) {
         int epoch = question.clientLeaderEpoch();
@@ -165,7 +171,7 @@ public final class LeaderOffsets {
                 : Found.nothing(committed.leaderEpoch());
     }
 
-    /** Asks a replica for its verdict; false if its loop has too much to do. */
+    /** Submits a check to a replica. Returns false if its loop is overloaded. */
     private interface Judge {
         boolean ask(Consumer<FetchVerdict> answer);
     }
@@ -179,8 +185,8 @@ public final class LeaderOffsets {
     }
 
     /**
-     * The verdict of a replica after a barrier. The image that the barrier has brought may say that another leads, or
-     * that this broker has no replica any more, and the replica's loop may not have seen it yet.
+     * Runs a check after a metadata barrier, and compares the result with the new image. The replica's loop may not yet
+     * have seen that the leader has changed or the replica was removed.
      */
     private CompletableFuture<FetchVerdict> confirmed(PartitionRuntime partition, Judge judge) {
         return barrier.pass(partition.id())

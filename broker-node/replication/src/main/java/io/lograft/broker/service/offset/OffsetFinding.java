@@ -7,21 +7,21 @@ import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import java.util.Optional;
 
-/** The answer to an {@link OffsetQuestion}. */
+/** The result of an {@link OffsetQuestion}: an offset or a refusal. */
 public sealed interface OffsetFinding {
-    /** Stands for an offset or a timestamp that there is not. */
+    /** The value for a missing offset or timestamp. */
     long NONE = -1;
 
     /**
-     * The offset.
+     * A successful lookup.
      *
-     * @param offset {@link #NONE} where no record fits to the question
-     * @param timestampMs of its record where that was looked at, else {@link #NONE}
-     * @param leaderEpoch of the leader that answers
-     * @param offsetEpoch the leader epoch that the offset belongs to: that of its record, or of the leader that will
-     *     write it. For the end of an epoch it is the epoch that ends there, and -1 without an offset
-     * @param ageMs how long ago its record got its timestamp, for a question for an age
-     * @param sequence of its record, for a question for a producer; 0 where none is remembered
+     * @param offset {@link #NONE} if no record matches the query
+     * @param timestampMs the record's timestamp if it was read, else {@link #NONE}
+     * @param leaderEpoch the epoch of the responding leader
+     * @param offsetEpoch the leader epoch of the record, or of the leader that will write it. For an epoch's end
+     *     offset, it is the epoch that ends there. It is -1 without an offset.
+     * @param ageMs the record's age, for an age query
+     * @param sequence the record's sequence, for a producer query; 0 if none is known
      */
     record Found(long offset, long timestampMs, int leaderEpoch, int offsetEpoch, long ageMs, long sequence)
             implements OffsetFinding {
@@ -43,7 +43,7 @@ public sealed interface OffsetFinding {
         }
     }
 
-    /** There is no answer here now. */
+    /** This broker cannot serve the query now. */
     record Refused(ErrorCode code, String message, Optional<BrokerId> leader, int leaderEpoch)
             implements OffsetFinding {
         static Refused of(ErrorCode code, String message) {

@@ -5,14 +5,14 @@ import io.lograft.model.PartitionId;
 import java.util.Optional;
 
 /**
- * A client's question about a partition's offsets.
+ * A client's query for an offset of a partition, such as the earliest, the latest, or the first at a timestamp.
  *
  * @param clientLeaderEpoch the leader epoch that the client knows, -1 for no check
- * @param isolation decides where the partition ends, for {@code Latest} and for searches by time
+ * @param isolation determines the partition's end, for {@code Latest} and for searches by time
  */
 public record OffsetQuestion(PartitionId partition, int clientLeaderEpoch, Position position, Isolation isolation) {
 
-    /** A question about all that is below the high watermark. */
+    /** Creates a query over all records below the high watermark. */
     public OffsetQuestion(PartitionId partition, int clientLeaderEpoch, Position position) {
         this(partition, clientLeaderEpoch, position, Isolation.UNCOMMITTED);
     }
@@ -28,7 +28,7 @@ public record OffsetQuestion(PartitionId partition, int clientLeaderEpoch, Posit
         /** The last offset in remote storage; there is none if it has no record. */
         record LastUploaded() implements Position {}
 
-        /** The offset after that. */
+        /** The offset after the last one in remote storage. */
         record FirstNotUploaded() implements Position {}
 
         /** The high watermark or, for a reader of committed records, the last stable offset. */
@@ -40,7 +40,7 @@ public record OffsetQuestion(PartitionId partition, int clientLeaderEpoch, Posit
         /** The offset of the record with the greatest timestamp, the first of them where several have it. */
         record GreatestTime() implements Position {}
 
-        /** This one itself, to learn how old its record is. */
+        /** The given offset, with the age of its record. */
         record AgeOf(long offset) implements Position {}
 
         /** The offset of the last record of the producer with this name, of this user if there is one. */

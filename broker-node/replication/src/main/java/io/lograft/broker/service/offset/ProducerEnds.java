@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Answers which record of a producer with a name is the last one in a partition. One that is appended and not committed
- * yet is waited for: the client asks again.
+ * Looks up the last record of a named producer in a partition. If that record is not committed yet, the query is
+ * refused and the client retries.
  */
 final class ProducerEnds {
     private ProducerEnds() {}

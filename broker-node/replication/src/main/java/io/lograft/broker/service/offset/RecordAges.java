@@ -10,9 +10,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How old the record at an offset is, for the lag in seconds. May wait for the disk. */
+/** Looks up the age of the record at an offset, to express consumer lag in seconds. May block on the disk. */
 final class RecordAges {
-    /** Batches in a row without a record at or behind the offset are looked at up to this number. */
+    /** The most batches that are read in search of a record at or after the offset. */
     private static final int BATCHES_MAX = 100;
 
     /** Where reading continues, and the timestamp of the first record there; -1 if there is none near by. */
@@ -20,7 +20,7 @@ final class RecordAges {
 
     private RecordAges() {}
 
-    /** The age at an offset of a partition that is led here and committed as the verdict says. */
+    /** Returns the age of the record at an offset of a local leader, within the committed range. */
     static OffsetFinding of(
             long asked,
             PartitionRuntime partition,

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Finds records by time among those that only remote storage has. No call waits, and a future fails with a message for
- * the client. Safe for use by several threads.
+ * Finds records by timestamp among those that are only in remote storage. No call blocks, and a failed future has a
+ * message for the client. Thread-safe.
  */
 public interface RemoteTimes {
     /** For a broker whose records are all local. */
@@ -34,6 +34,8 @@ public interface RemoteTimes {
     /** The first record with the greatest timestamp, if that is this one or a later one. */
     CompletableFuture<Optional<OffsetAndTime>> greatestFrom(PartitionRuntime partition, long timestampMs);
 
-    /** About the timestamp of the record at an offset. Downloads no record, as every scrape of metrics asks for it. */
+    /**
+     * Estimates the timestamp of the record at an offset. Downloads no records, because every metrics scrape calls it.
+     */
     long estimateMs(PartitionRuntime partition, long offset);
 }

@@ -1,6 +1,5 @@
 /**
- * Answers questions about offsets from the logs that this broker leads: {@link
- * io.lograft.broker.service.offset.LeaderOffsets} is the entry. May wait for the disk, on threads that are meant for
- * it. Safe for use by several threads.
+ * Looks up offsets in the logs that this broker leads. The entry point is
+ * {@link io.lograft.broker.service.offset.LeaderOffsets}. Disk reads run on dedicated threads. Thread-safe.
  */
 package io.lograft.broker.service.offset;

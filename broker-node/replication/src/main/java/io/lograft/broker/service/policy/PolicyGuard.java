@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Applies the {@link TopicPolicy} to clients' changes, and finds the topics that break it. Of an existing topic it judges
- * only what changes, so such a topic keeps working. Safe for use by several threads.
+ * Enforces the {@link TopicPolicy} on clients' changes, and lists the topics that violate it. For an existing topic it
+ * checks only what changes, so such a topic keeps working. Thread-safe.
  */
 public final class PolicyGuard {
     /** The prefix of the settings whose value -2 stands for that of the setting without the prefix. */
@@ -39,7 +39,7 @@ public final class PolicyGuard {
 
     private record Shape(int partitionCount, int fewestReplicas, int mostReplicas) {}
 
-    /** {@code configured}: the plain value that this broker was started with. */
+    /** Creates a guard. {@code configured} returns the plain value of a setting at broker startup. */
     public PolicyGuard(BrokerId self, Function<Setting<?>, Optional<String>> configured) {
         this.self = self;
         this.configured = configured;
@@ -50,7 +50,7 @@ public final class PolicyGuard {
         return new PolicyGuard(new BrokerId(0), setting -> Optional.empty());
     }
 
-    /** The refusal of a command that creates or changes a topic. What is wrong in any cluster is left to the quorum. */
+    /** Returns a refusal if a topic command violates the policy. General validation is left to the quorum. */
     public Optional<CommandReply> refusal(ClusterImage image, MetadataCommand command) {
         return switch (command) {
             case MetadataCommand.CreateTopic create -> ofCreation(image, create, shape(image, create));
@@ -72,7 +72,10 @@ public final class PolicyGuard {
         };
     }
 
-    /** The refusal of a reassignment to so many replicas. With none, it cancels a move. */
+    /**
+     * Returns a refusal if a reassignment to {@code count} replicas violates the policy. A count of 0 cancels a move,
+     * and is allowed.
+     */
     public Optional<CommandReply> refusalToReassign(ClusterImage image, TopicImage topic, int partition, int count) {
         return topic.partition(partition)
                 .filter(any -> count > 0)
@@ -133,7 +136,10 @@ public final class PolicyGuard {
                         : CommandReply.refused(ErrorCode.TOPIC_ALREADY_EXISTS, "topic " + name + " exists"));
     }
 
-    /** The quorum may know the topic already, and would make a change that no broker has judged. */
+    /**
+     * Refuses a change to an unknown topic. The quorum may already know the topic, and would apply the change
+     * unchecked.
+     */
     private Optional<CommandReply> ofUnknown(ClusterImage image, String name) {
         return image.topic(name).isEmpty() && policy(image).appliesTo(name)
                 ? Optional.of(CommandReply.refused(
@@ -179,13 +185,13 @@ public final class PolicyGuard {
         return shape(topic.partitions().stream().map(PartitionImage::wantedReplicaCount));
     }
 
-    /** {@code replicaCounts}: one for each partition. */
+    /** Summarizes a topic from the replica count of each partition. */
     private static Shape shape(Stream<Integer> replicaCounts) {
         IntSummaryStatistics counts = replicaCounts.mapToInt(Integer::intValue).summaryStatistics();
         return new Shape((int) counts.getCount(), counts.getMin(), counts.getMax());
     }
 
-    /** Tools send all settings again when they change one, so a value that stays is not judged. */
+    /** Checks only the values that change, because tools resend all settings to change one. */
     private Stream<Violation> altered(
             ClusterImage image, TopicImage topic, MetadataCommand.AlterTopic alter, TopicPolicy policy) {
         Map<String, String> before = topic.ownSettings();
@@ -204,7 +210,10 @@ public final class PolicyGuard {
                 after.apply(setting).filter(value -> !before.apply(setting).equals(Optional.of(value))));
     }
 
-    /** A write never waits for more replicas than its partition has, whatever {@code min.insync.replicas} says. */
+    /**
+     * Returns a topic's effective settings, with {@code min.insync.replicas} capped at the replica count, as it is for
+     * writes.
+     */
     private Function<Setting<?>, Optional<String>> values(
             ClusterImage image, Map<String, String> own, int replicaCount) {
         return setting -> effective(image, own, setting)

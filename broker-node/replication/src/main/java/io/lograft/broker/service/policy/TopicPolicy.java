@@ -17,7 +17,10 @@ import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
-/** The rules that hold at one time. Each method returns the rules that a property of a topic breaks. Pure. */
+/**
+ * An operator's rules for topic names, partition counts, replica counts and settings. Each check returns the violations
+ * for one property of a topic. Pure.
+ */
 public final class TopicPolicy {
     // RE2 takes linear time, so no topic name can keep a network thread busy.
     private static final Setting<Pattern> NAME = PolicySettingTable.NAME_PATTERN.readAs(TopicPolicy::pattern);
@@ -42,7 +45,7 @@ public final class TopicPolicy {
     private final Optional<Pattern> exempt;
     private final List<SettingRule> rules;
 
-    /** {@code written}: the values of those {@link #SETTINGS} that are set, by key. */
+    /** Parses a policy from the values of those {@link #SETTINGS} that are set, by key. */
     TopicPolicy(Map<String, String> written) {
         this.written = Map.copyOf(written);
         this.name = value(NAME);
@@ -81,7 +84,7 @@ public final class TopicPolicy {
         return Stream.concat(bound(PARTITIONS_MIN, min -> count < min, count, "partition"), ofGrowth(count));
     }
 
-    /** A topic may grow towards the minimum in steps. */
+    /** Checks only the maximum partition count, so that a topic may grow towards the minimum in steps. */
     Stream<Violation> ofGrowth(int partitionCount) {
         return bound(PARTITIONS_MAX, max -> partitionCount > max, partitionCount, "partition");
     }
@@ -105,7 +108,7 @@ public final class TopicPolicy {
                 .map(limit -> new Violation(setting.key(), limit.toString(), Amount.of(count, noun)));
     }
 
-    /** {@code values} gives the plain value that holds for a topic, or nothing if the setting is not to be judged. */
+    /** Checks a topic's settings. {@code values} returns each effective plain value, or empty to skip that setting. */
     Stream<Violation> ofSettings(Function<Setting<?>, Optional<String>> values) {
         return rules.stream()
                 .flatMap(rule -> values.apply(rule.setting()).stream()

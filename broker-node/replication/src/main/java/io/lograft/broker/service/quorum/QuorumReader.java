@@ -7,12 +7,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Describes the metadata quorum by way of its leader, which alone knows all of it. Safe for use by several threads. */
+/** Describes the metadata quorum by querying its leader, which alone knows every voter's progress. Thread-safe. */
 public final class QuorumReader {
     private final Facts facts;
     private final LeaderCall leaderCall;
 
-    /** The broker's local facts about the quorum. */
+    /** The quorum state that this broker knows locally. */
     public interface Facts {
         BrokerId self();
 
@@ -22,7 +22,7 @@ public final class QuorumReader {
         /** The quorum as this broker's voter sees it, empty where it does not vote. */
         Optional<QuorumStatus> status();
 
-        /** Voters whose log stands still, as far as is known here. */
+        /** Returns the voters whose Raft log is known to be stalled. */
         Set<BrokerId> stalled();
 
         /**
@@ -31,9 +31,9 @@ public final class QuorumReader {
         Map<BrokerId, Long> wrongClocks();
     }
 
-    /** Asks another broker for its own view. */
+    /** Queries another broker for its view of the quorum. */
     public interface LeaderCall {
-        /** Fails where the broker does not answer. */
+        /** Requests the leader's view. Fails if it does not respond. */
         CompletableFuture<QuorumView> ask(BrokerId leader);
     }
 

@@ -13,7 +13,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Tells which of the batches that were read belong to aborted transactions. Immutable. */
+/** Identifies the batches of aborted transactions in a {@code read_committed} fetch. Immutable. */
 public final class AbortedBatches {
     public static final AbortedBatches NONE = new AbortedBatches(List.of());
 
@@ -38,7 +38,7 @@ public final class AbortedBatches {
         return transactions.isEmpty();
     }
 
-    /** Those of two reads together. */
+    /** Returns the union with the aborted transactions of another read. */
     public AbortedBatches and(AbortedBatches other) {
         if (isEmpty() || other.isEmpty()) {
             return isEmpty() ? other : this;
@@ -76,7 +76,7 @@ public final class AbortedBatches {
         return first;
     }
 
-    /** The same offsets with an empty batch in place of each aborted one, for readers that do not filter. */
+    /** Replaces each aborted batch with an empty one for the same offsets, for readers that do not filter. */
     public List<ByteBuffer> emptiedIn(List<ByteBuffer> slices) {
         if (isEmpty()) {
             return slices;

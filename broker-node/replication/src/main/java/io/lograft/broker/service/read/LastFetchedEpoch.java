@@ -7,13 +7,13 @@ import io.lograft.broker.service.offset.OffsetQuestion;
 import io.lograft.model.PartitionId;
 
 /**
- * Kafka's rule for the field {@code last_fetched_epoch} of a fetch: the offset must not be beyond the end of that epoch.
- * It need not be the epoch of the record before the offset, and some clients send the leader's.
+ * Checks the {@code last_fetched_epoch} of a Kafka fetch: the fetch offset must not be beyond the end of that epoch. It
+ * need not be the epoch of the previous record, and some clients send the leader's epoch.
  */
 final class LastFetchedEpoch {
     private LastFetchedEpoch() {}
 
-    /** True if the fetch keeps the rule for certain, so that the end of its epoch need not be looked up. */
+    /** Returns true if the fetch is certainly valid, so that the epoch's end offset need not be looked up. */
     static boolean isPlain(ReadStart asked, PartitionRuntime partition) {
         int epoch = asked.lastReadEpoch();
         if (epoch < 0) {

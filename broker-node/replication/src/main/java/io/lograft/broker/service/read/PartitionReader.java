@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * Opens partitions for reading: finds the replica, and judges the client's offset and epochs. A client that names a
- * rack may read from a follower, see {@link RackReads}. Safe for use by several threads.
+ * Opens a {@link ReadCursor} for a consumer's fetch: finds the replica, and validates the client's offset and epochs. A
+ * client that names a rack may read from a follower; see {@link RackReads}. Thread-safe.
  */
 public final class PartitionReader {
     private final PartitionRegistry partitions;
@@ -41,10 +41,10 @@ public final class PartitionReader {
     }
 
     /**
-     * Returns a cursor at once. It may be refused already, or not judged yet.
+     * Returns a cursor at once. It may already be refused, or not yet validated.
      *
-     * @param loop the caller's own, which owns the cursor
-     * @param wake runs, on any thread, when the cursor has something that it did not have at the last look
+     * @param loop the caller's loop, which owns the cursor
+     * @param wake runs, on any thread, when the cursor has changed since its last poll
      */
     public ReadCursor open(PartitionId id, ReadStart wanted, Executor loop, Runnable wake) {
         PartitionRuntime partition = partitions.find(id).orElse(null);
@@ -87,7 +87,7 @@ public final class PartitionReader {
         return buffers;
     }
 
-    /** For a reader that has a thread of its own, and needs no cursor. */
+    /** Returns the batch source, for readers that have a dedicated thread and need no cursor. */
     public ReadSource source() {
         return source;
     }
@@ -121,7 +121,10 @@ public final class PartitionReader {
         }
     }
 
-    /** A request opens its partitions each time, so the usual case is decided without the partition's loop. */
+    /**
+     * Validates the offset. The common case bypasses the partition loop, because every fetch request opens its
+     * partitions again.
+     */
     private void judgeOffset(ReadCursor cursor, PartitionRuntime partition, ReadStart start) {
         ReadView view = partition.view();
         boolean isPlain = view.isLeader()

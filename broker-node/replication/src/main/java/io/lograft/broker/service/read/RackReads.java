@@ -8,8 +8,8 @@ import io.lograft.model.BrokerId;
 import java.util.Optional;
 
 /**
- * Decides which clients read from a follower (KIP-392). A follower admits only places that are plainly valid. Every
- * other client goes to the leader, so only a leader ever makes a consumer reset its offset.
+ * Decides which consumers fetch from a follower (KIP-392). A follower admits only positions that are clearly valid. All
+ * others go to the leader, so only a leader ever makes a consumer reset its offset.
  */
 final class RackReads {
     private RackReads() {}
@@ -24,7 +24,7 @@ final class RackReads {
     /** The follower to which a leader sends this client; empty if the leader serves it. */
     static Optional<BrokerId> followerFor(
             PartitionRuntime partition, ReadView view, ReadStart start, Leaderships brokers) {
-        // A client whose place the follower would refuse would be sent back and forth.
+        // A client whose position the follower would refuse would be sent back and forth.
         if (start.rack().isEmpty()
                 || isInRack(partition.broker(), start, brokers)
                 || start.offset() > view.highWatermark()
@@ -43,8 +43,8 @@ final class RackReads {
     }
 
     /**
-     * An offset between the high watermark and the log end is plain, and its client waits: a follower hears of a commit
-     * a moment after the leader's consumers do.
+     * Returns true if a follower can accept the position. That includes offsets between its high watermark and its log
+     * end, because it learns of a commit just after the leader's consumers do.
      */
     private static boolean isPlain(PartitionRuntime partition, ReadView view, ReadStart start) {
         return (start.clientLeaderEpoch() < 0 || start.clientLeaderEpoch() == view.leaderEpoch())

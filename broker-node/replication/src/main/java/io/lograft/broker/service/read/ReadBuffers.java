@@ -5,7 +5,10 @@ import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
 import java.util.concurrent.TimeUnit;
 
-/** The {@link ReadCache} as the fronts see it, which know nothing of logs. Safe for use by several threads. */
+/**
+ * Lends the pooled memory of the {@link ReadCache} to fetch responses, so that the protocol fronts need not depend on
+ * the log packages. Thread-safe.
+ */
 public final class ReadBuffers {
     private final ReadCache cache;
 
@@ -33,7 +36,7 @@ public final class ReadBuffers {
         metrics.register(Metric.READ_CACHE_LENT, this::lentBytes);
     }
 
-    /** The memory of one answer. For one thread at a time. */
+    /** The memory of one fetch response. Used by one thread at a time. */
     public static final class Loan implements AutoCloseable {
         final ReadCache.Loan ofCache;
 
@@ -41,7 +44,7 @@ public final class ReadBuffers {
             this.ofCache = ofCache;
         }
 
-        /** The answer is sent or dropped, so other reads may overwrite its records. The loan can be used again. */
+        /** Releases the memory once the response is sent or dropped. The loan can then be reused. */
         @Override
         public void close() {
             ofCache.close();

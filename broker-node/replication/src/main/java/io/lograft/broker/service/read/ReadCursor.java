@@ -22,9 +22,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * One client's place in one partition. Its front calls {@link #look}, then {@link #read} if there are records, and then
- * asks for a {@link #refusal}. No call waits: what is not there yet wakes the front when it comes, be it the verdict on
- * the offset, batches from a slow {@link ReadSource}, or, after {@link #watch}, new records.
+ * One consumer's read position in one partition. The protocol front calls {@link #look}, then {@link #read} if there
+ * are records, and then checks {@link #refusal}. No call waits. Instead, the cursor wakes the front when its offset is
+ * validated, when a slow {@link ReadSource} has the batches, or, after {@link #watch}, when new records arrive.
  *
  * <p>Owned by: the loop that it was opened for.
  */
@@ -45,11 +45,11 @@ public final class ReadCursor implements AutoCloseable {
     private long offset;
     private int admittedEpoch;
     private boolean isWatching;
-    /** Such a cursor is counted among the follower's readers until it ends. */
+    /** Whether the cursor reads from a follower, which counts it as a consumer until it ends. */
     private boolean isAtFollower;
 
     private boolean isAtLostObject;
-    /** The replica's state at the last look. */
+    /** The replica's state at the last poll. */
     private ReadView view = UNSEEN;
 
     /** Collected during one read, which may span segments. */
@@ -123,22 +123,22 @@ public final class ReadCursor implements AutoCloseable {
                 : now.isLeader() && (style != ReadStart.Style.STREAM || now.leaderEpoch() == admittedEpoch);
     }
 
-    /** True if the last look has shown records that are not read yet. */
+    /** Returns true if the last poll showed unread records. */
     public boolean isBehind() {
         return offset < limit();
     }
 
-    /** The end of the partition for this reader, as of the last look. */
+    /** Returns the end offset for this reader, as of the last poll. */
     public long limit() {
         return isolation == Isolation.COMMITTED ? view.lastStableOffset() : view.highWatermark();
     }
 
     /**
-     * Reads within the bounds of the last look, and moves on. Returns no batch if the read is refused, has to wait, or
+     * Reads within the bounds of the last poll, and advances. Returns no batch if the read is refused, has to wait, or
      * is too large.
      *
-     * @param bytesMax of all batches together, unless the first one alone is larger
-     * @param hardBytesMax which even the first batch must not exceed
+     * @param bytesMax the limit for all batches together, which only the first may exceed
+     * @param hardBytesMax the limit that even the first batch must not exceed
      */
     public Batches read(int bytesMax, int hardBytesMax, ReadBuffers.Loan loan) {
         ReadCache.Loan memory = loan.ofCache;
@@ -150,7 +150,7 @@ public final class ReadCursor implements AutoCloseable {
                     : new RecordSearch(style == ReadStart.Style.REQUEST)
                             .read(from -> readSegment(from, size, memory), offset, limit());
             if (isAtFollower && (read instanceof LogRead.OutOfRange || !isStillServed(partition.view()))) {
-                // The leader may still have the offset. And a new leader may have had the log truncated since the look.
+                // The leader may still have the offset. Also, a new leader may have caused a truncation since the poll.
                 sendToLeader();
                 return Batches.NONE;
             }
@@ -192,7 +192,7 @@ public final class ReadCursor implements AutoCloseable {
         return new LogRead.Batches(List.of(), from, 0);
     }
 
-    /** Empty while the disk does not answer. */
+    /** Reads on a disk thread. Returns empty while the disk does not respond. */
     private Optional<CommittedRead> readDisk(ReadSource origin, long from, ReadLimit size, ReadCache.Loan memory)
             throws IOException {
         long end = limit();
@@ -212,7 +212,7 @@ public final class ReadCursor implements AutoCloseable {
         }
     }
 
-    /** Any thread. */
+    /** Reads from the source at this cursor's isolation level. Any thread. */
     private CommittedRead readFrom(ReadSource origin, long from, ReadLimit size, long end, ReadCache.Loan memory)
             throws IOException {
         return isolation == Isolation.COMMITTED
@@ -233,7 +233,10 @@ public final class ReadCursor implements AutoCloseable {
         return committed.read();
     }
 
-    /** The failure is null after a success. It is not one of the local disk, so the replica is not told. */
+    /**
+     * Resumes or refuses the cursor after the source's preparation; {@code failure} is null on success. A failure is
+     * not the local disk's, so the replica is not notified.
+     */
     private void prepared(Throwable failure) {
         if (failure == null) {
             phase = Phase.READING;
@@ -259,7 +262,7 @@ public final class ReadCursor implements AutoCloseable {
         return divergence;
     }
 
-    /** As of the last look, like the other bounds; -1 before the first. */
+    /** Returns the high watermark as of the last poll, like the other bounds, or -1 before the first. */
     public long highWatermark() {
         return view.highWatermark();
     }
@@ -289,7 +292,9 @@ public final class ReadCursor implements AutoCloseable {
         }
     }
 
-    /** Wakes the front whenever the bounds or the leadership change. A change before this call needs another look. */
+    /**
+     * Wakes the front whenever the bounds or the leadership change. The caller must poll again to see earlier changes.
+     */
     public void watch() {
         if (phase != Phase.ENDED && !isWatching) {
             isWatching = true;
@@ -325,7 +330,7 @@ public final class ReadCursor implements AutoCloseable {
         }
     }
 
-    /** Takes a later answer on the loop, unless the cursor has ended by then, and wakes the front. */
+    /** Handles a future's result on the loop and wakes the front, unless the cursor has ended by then. */
     <T> void when(CompletableFuture<T> answer, Consumer<T> step) {
         answer.thenAccept(value -> loop.execute(() -> {
             if (phase != Phase.ENDED) {

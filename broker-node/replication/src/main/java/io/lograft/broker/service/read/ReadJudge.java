@@ -9,21 +9,21 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Decides whether a client may read from an offset. An offset is refused as above the end only after a barrier: a
- * deposed leader that does not know yet has an end that may be too low. The same holds for a reader's epoch that does
- * not fit the log, which is ignored once the barrier has confirmed the leader. Safe for use by several threads.
+ * Validates a consumer's fetch offset and epochs on the leader. An offset beyond the log end is refused only after a
+ * metadata barrier, because a deposed leader's end may be too low. A last-read epoch that does not match the log also
+ * causes a barrier, and is ignored once the leader is confirmed. Thread-safe.
  */
 public final class ReadJudge {
     private final Leaderships leaderships;
     private final LeadershipBarrier barrier;
     private final Question question;
 
-    /** Asks a replica for its own verdict on a place. */
+    /** Runs a replica's local check of a fetch position. */
     public interface Question {
         CompletableFuture<FetchVerdict> ask(PartitionRuntime partition, Place place);
     }
 
-    /** Asks replicas on their loops. */
+    /** Creates a validator that runs the checks on the replicas' loops. */
     public ReadJudge(Leaderships leaderships, LeadershipBarrier barrier) {
         this(leaderships, barrier, ReadJudge::askOnItsLoop);
     }
@@ -36,14 +36,14 @@ public final class ReadJudge {
     }
 
     /**
-     * A place in a partition.
+     * A consumer's fetch position.
      *
      * @param clientLeaderEpoch the leader epoch that the client knows, -1 for no check
-     * @param lastReadEpoch epoch of the record before the offset, -1 where the client has read none
+     * @param lastReadEpoch the epoch of the record before the offset, -1 if the client has read none
      */
     public record Place(long offset, int clientLeaderEpoch, int lastReadEpoch) {}
 
-    /** The verdict, on any thread; never exceptionally. */
+    /** Validates a position. The future completes normally, on any thread. */
     CompletableFuture<FetchVerdict> judge(PartitionRuntime partition, Place place) {
         return question.ask(partition, place).thenCompose(verdict -> {
             boolean isForeign = hasForeignEpoch(verdict, place);
@@ -70,7 +70,9 @@ public final class ReadJudge {
                 && place.clientLeaderEpoch() <= refused.leaderEpoch();
     }
 
-    /** The place as it is if the metadata have a newer leader than the one that refused it. */
+    /**
+     * Drops the last-read epoch from the position, unless the metadata has a newer leader than the one that refused it.
+     */
     private Place withoutEpoch(PartitionRuntime partition, Place place, FetchVerdict verdict) {
         int leaderEpoch = ((FetchVerdict.Refused) verdict).leaderEpoch();
         return leaderEpoch == leaderships.leaderEpoch(partition.id())

@@ -11,8 +11,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Where readers get the batches of a partition. Readers share their loops, so a source that is slower than a local disk
- * must not wait in {@link #read}: it has them wait with {@link #prepare}. Safe for use by several threads.
+ * Supplies a partition's batches to fetches, from the local log or from remote storage. Readers share their loops, so a
+ * source that is slower than a local disk must not block in {@link #read}. It makes them wait through {@link #prepare}
+ * instead. Thread-safe.
  */
 public interface ReadSource {
     /** The replica's own log, which can always be read at once. */
@@ -64,6 +65,6 @@ public interface ReadSource {
         return false;
     }
 
-    /** A reader will not continue at this offset, so what was prepared for it may go. */
+    /** Reports that a reader will not continue at this offset, so that data prepared for it may be released. */
     default void leave(PartitionRuntime partition, long offset) {}
 }

@@ -4,11 +4,11 @@ import io.lograft.model.Isolation;
 import io.lograft.model.OffsetGaps;
 
 /**
- * Where a client wants to read a partition, and by which rules.
+ * The position at which a client starts to fetch a partition, with its isolation level and rack.
  *
  * @param clientLeaderEpoch the leader epoch that the client knows, -1 for no check
- * @param lastReadEpoch the epoch of what the client has read last, -1 if it has read nothing
- * @param rack the client's; empty if it names none, and then it reads only from the leader
+ * @param lastReadEpoch the epoch of the last record that the client has read, -1 for none
+ * @param rack the client's rack; if it is empty, the client reads only from the leader
  */
 public record ReadStart(
         long offset, int clientLeaderEpoch, int lastReadEpoch, Style style, Isolation isolation, String rack) {
@@ -35,16 +35,19 @@ public record ReadStart(
         return namesLostRecord ? this : new ReadStart(logStartOffset, clientLeaderEpoch, -1, style, isolation, rack);
     }
 
-    /** The ways of reading differ in what their clients can bear. */
+    /** The kinds of fetch, which differ in what their clients tolerate. */
     public enum Style {
         /**
          * A stream gets the batches as they are stored. Its last epoch is that of the record before the offset, and it
          * ends with the leadership in which that was checked.
          */
         STREAM,
-        /** A single request gets no answer without a record ({@link RecordSearch}), and keeps {@link LastFetchedEpoch}. */
+        /**
+         * A single fetch request. It skips batches without records ({@link RecordSearch}), and is checked by
+         * {@link LastFetchedEpoch}.
+         */
         REQUEST,
-        /** As {@link #REQUEST}, for a client that does not even bear empty batches at the end of a log. */
+        /** Like {@link #REQUEST}, for a client that does not tolerate empty batches even at the end of a log. */
         REQUEST_WITHOUT_EMPTY_END
     }
 }

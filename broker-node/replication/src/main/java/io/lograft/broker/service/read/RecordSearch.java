@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads on until an answer has a record. Compaction and imports leave batches without any, and KafkaJS, Sarama and
- * kafka-python never get past an answer that has only those.
+ * Keeps reading past empty batches until a fetch response has a record. Compaction and imports leave such batches, and
+ * KafkaJS, Sarama and kafka-python get stuck on a response that has nothing else.
  *
  * @param bearsEmptyEnd true if the client is given the empty batches at the end of a log
  */

@@ -35,7 +35,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads all of another registry. For one thread at a time. */
+/**
+ * Reads all subjects, versions and settings of an external schema registry through Confluent's REST API, for an import
+ * or a mirror. Used by one thread at a time.
+ */
 public final class ForeignRegistry {
     private static final Logger LOG = LoggerFactory.getLogger(ForeignRegistry.class);
 
@@ -64,7 +67,9 @@ public final class ForeignRegistry {
                 path, find(path).orElseThrow(() -> notARegistry(new IllegalStateException(path + " is not found"))));
     }
 
-    /** Call {@link #stored} once the result is imported. Throws with a message for users. */
+    /**
+     * Reads the whole registry. Call {@link #stored} once the result is imported. Exceptions have a message for users.
+     */
     public Reading read() throws IOException {
         try {
             List<String> subjects = subjects();
@@ -103,7 +108,10 @@ public final class ForeignRegistry {
         }
     }
 
-    /** Empty if the registry has no such list. Its subjects are then read one by one, which also reports an outage. */
+    /**
+     * Lists a context's versions in bulk, or returns none if that fails. Its subjects are then read one by one, which
+     * also reports an outage.
+     */
     private Map<VersionName, SchemaVersion> inBulk(String context) {
         for (int pageSize : PAGE_SIZES) {
             try {
@@ -120,7 +128,7 @@ public final class ForeignRegistry {
         return Map.of();
     }
 
-    /** Ends at a page without news, because some registries ignore the offset. */
+    /** Reads pages until one adds nothing new, because some registries ignore the offset. */
     private Map<VersionName, SchemaVersion> pages(String context, String withDeleted, int pageSize) throws IOException {
         Map<VersionName, SchemaVersion> found = new HashMap<>();
         String path = "/schemas?deleted=" + withDeleted + "&limit=" + pageSize
@@ -238,7 +246,10 @@ public final class ForeignRegistry {
         }
     }
 
-    /** The messages of the JSON library quote the response, which must not reach whoever chose the URL. */
+    /**
+     * Wraps a parse failure without its message. That would quote the response, which the user who chose the URL must
+     * not see.
+     */
     private static IOException notARegistry(RuntimeException cause) {
         return new IOException(
                 cause instanceof RegistryException

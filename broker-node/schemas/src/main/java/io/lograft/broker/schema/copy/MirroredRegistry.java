@@ -27,9 +27,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
 /**
- * Copies the registry of a mirror's source, so that each schema is here before the records that use it. A schema was
- * registered before its records were written. So a copy that begins after the records were fetched has it. Safe for use
- * by several threads. Failures are {@link IOException}s with a message for the operator.
+ * Copies the schema registry of a mirror's source cluster, so that each schema arrives before the records that use it.
+ * A schema is registered before its records are written, so a copy that starts after they were fetched includes it.
+ * Thread-safe. Failures are {@link IOException}s with a message for the operator.
  */
 public final class MirroredRegistry {
     /** Binary keys and values may look like an id. One this far above all known ids is taken for such bytes. */
@@ -93,7 +93,10 @@ public final class MirroredRegistry {
         return unknown;
     }
 
-    /** Numbers and GUIDs. A batch that cannot be read has none, and no consumer can read it either. */
+    /**
+     * Returns the schema ids and GUIDs in these batches. An unreadable batch has none, and no consumer can read it
+     * either.
+     */
     private static Set<Use> usesIn(String topic, RecordPart part, List<RecordBatch> batches) {
         Set<Use> uses = new HashSet<>();
         for (RecordBatch batch : batches) {

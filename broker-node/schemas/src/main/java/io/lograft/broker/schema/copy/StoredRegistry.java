@@ -14,7 +14,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Reads a registry from the batches of a {@code __schemas} that no broker serves any more. For one thread. */
+/**
+ * Rebuilds the content of a schema registry from the record batches of a {@code __schemas} log, without a running
+ * broker. Used by one thread.
+ */
 public final class StoredRegistry {
     private RegistryImage image = RegistryImage.EMPTY;
 
@@ -23,7 +26,7 @@ public final class StoredRegistry {
         image = image.apply(RegistryCodec.recordsOf(batch));
     }
 
-    /** What the batches add up to. As in any import, the modes are left out. */
+    /** Returns the resulting schemas and settings. As in any import, the modes are omitted. */
     public SchemaTransfer transfer() {
         Map<VersionName, SchemaVersion> versions = new TreeMap<>();
         image.allVersions().forEach(version -> versions.put(version.name(), image.describe(version)));

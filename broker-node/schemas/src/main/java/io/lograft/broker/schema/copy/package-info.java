@@ -1,8 +1,8 @@
 /**
- * Copies another schema registry into this one, with its ids.
+ * Copies another schema registry into the built-in one, preserving its ids.
  *
  * <p>{@link io.lograft.broker.schema.copy.ForeignRegistry} reads it through Confluent's REST API, for {@code schema
- * import} and for mirrors. {@link io.lograft.broker.schema.copy.MirroredRegistry} decides when a mirror has to. Both block.
- * {@link io.lograft.broker.schema.copy.StoredRegistry} reads a Lograft's registry from its log instead.
+ * import} and for mirrors. {@link io.lograft.broker.schema.copy.MirroredRegistry} decides when a mirror must copy. Both
+ * block. {@link io.lograft.broker.schema.copy.StoredRegistry} instead reads a Lograft registry from its log.
  */
 package io.lograft.broker.schema.copy;

@@ -1,6 +1,6 @@
 package io.lograft.broker.schema.format;
 
-/** Ends the parsing or comparing of schemas when the request has timed out, which interrupts the working thread. */
+/** Aborts the parsing or comparison of schemas after the request has timed out, which interrupts the worker thread. */
 public final class AbandonedWork extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -8,7 +8,7 @@ public final class AbandonedWork extends RuntimeException {
         super("the request has timed out", null, false, false);
     }
 
-    /** Every loop that can take long calls this. */
+    /** Throws if this thread was interrupted. Every loop that can take long calls this. */
     public static void check() {
         if (Thread.currentThread().isInterrupted()) {
             throw new AbandonedWork();

@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.function.BiFunction;
 
 /**
- * Compares each pair of types once. A pair that is met again while it is compared is assumed to pass, which ends
- * recursion. If it then fails, the passes that may rest on the assumption are forgotten.
+ * Memoizes the result for each pair of reader and writer types during one schema compatibility check. A pair that
+ * recurs while it is being compared is assumed compatible, which ends the recursion. If it then fails, the results that
+ * may depend on that assumption are discarded.
  */
 public final class ComparedPairs<T> {
     private static final class Pair {

@@ -1,6 +1,9 @@
 package io.lograft.broker.schema.format;
 
-/** One comparison of a reading with a writing schema: what its messages call the two, and how long it may take. */
+/**
+ * The context of one compatibility check between a reader schema and a writer schema: its direction and policy, the
+ * names that messages use for the two schemas, and a step limit.
+ */
 public final class Comparison {
     private static final String CANDIDATE = "the new schema";
 
@@ -39,12 +42,15 @@ public final class Comparison {
         return isBackward ? earlierName : CANDIDATE;
     }
 
-    /** Such as "int in the new schema, but long in version 3". */
+    /** Formats a difference, such as "int in the new schema, but long in version 3". */
     public String contrast(Object ofReader, Object ofWriter) {
         return ofReader + " in " + reader() + ", but " + ofWriter + " in " + writer();
     }
 
-    /** Users can change only the new schema, so the cure depends on its role. */
+    /**
+     * Chooses the fix to suggest. Users can change only the new schema, so it depends on whether that is the reader or
+     * the writer.
+     */
     public String cure(String ifItReads, String ifItWrites) {
         return isBackward ? ifItReads : ifItWrites;
     }

@@ -1,6 +1,9 @@
 package io.lograft.broker.schema.format;
 
-/** Confluent's {@code compatibilityPolicy}. It matters only for JSON Schema. */
+/**
+ * How strictly the schema registry checks compatibility: Confluent's {@code compatibilityPolicy}. It affects only JSON
+ * Schema.
+ */
 public enum CompatibilityPolicy {
     STRICT,
 

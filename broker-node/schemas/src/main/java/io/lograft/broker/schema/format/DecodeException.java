@@ -2,7 +2,10 @@ package io.lograft.broker.schema.format;
 
 import java.io.IOException;
 
-/** A record or a schema is unusable. It is an IOException so that it can pass through the libraries' writers. */
+/**
+ * Thrown when a payload does not match its schema, or the schema is missing or unusable. It is an IOException so that
+ * it can pass through the libraries' writers.
+ */
 public final class DecodeException extends IOException {
     private static final long serialVersionUID = 1;
     private static final int DETAIL_CHARS_MAX = 200;

@@ -4,16 +4,19 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What a comparison found in one part of a schema. Immutable. The paths are relative to that part, so the findings of a
- * named type hold wherever it is used.
+ * The incompatibilities and warnings that a compatibility check found in one part of a schema. Immutable. Paths are
+ * relative to that part, so the issues of a named type apply wherever it is used.
  */
 public record Findings(List<Finding> refusals, List<Finding> warnings) {
     public static final Findings NONE = new Findings(List.of(), List.of());
 
-    /** More would not be read, and a type that is used twice at each level would double them each time. */
+    /**
+     * Limits the issues kept. Users would not read more, and a type that is used twice at each level would double them
+     * each time.
+     */
     private static final int KEPT_MAX = 10;
 
-    /** {@code text} continues a sentence whose subject is the field. */
+    /** One issue at a field path. {@code text} continues a sentence whose subject is the field. */
     public record Finding(String path, String text) {
         Finding within(String name) {
             return new Finding(path.isEmpty() || path.startsWith("[") ? name + path : name + "." + path, text);
@@ -36,7 +39,7 @@ public record Findings(List<Finding> refusals, List<Finding> warnings) {
         return refusals.isEmpty();
     }
 
-    /** The same findings, as the parent of the field {@code name} sees them. */
+    /** Returns these issues with the field {@code name} prepended to their paths. */
     public Findings within(String name) {
         return equals(NONE) ? NONE : new Findings(within(name, refusals), within(name, warnings));
     }

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses the JSON of schemas, and prints it in a form that does not depend on how it was written. */
+/** Strictly parses the JSON of schemas and records, and prints JSON in a canonical form for comparing schemas. */
 public final class JsonText {
     private static final Pattern PLACE = Pattern.compile("at line \\d+ column \\d+");
     private static final int NESTING_MAX = 1000;
@@ -46,7 +46,7 @@ public final class JsonText {
         }
     }
 
-    /** Keys are sorted, and 1.0 is 1. */
+    /** Prints JSON with sorted keys and normalized numbers, so that 1.0 becomes 1. */
     public static String canonical(JsonElement value) {
         return normalized(value).toString();
     }

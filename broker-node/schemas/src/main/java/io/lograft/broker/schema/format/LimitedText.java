@@ -2,7 +2,10 @@ package io.lograft.broker.schema.format;
 
 import java.io.Writer;
 
-/** Collects JSON up to a limit. A few bytes can stand for billions of Avro nulls, so the output bounds the work. */
+/**
+ * A string writer that fails beyond a size limit, used for the JSON of decoded records. A few bytes can encode billions
+ * of Avro nulls, so limiting the output limits the work.
+ */
 public final class LimitedText extends Writer {
     private final StringBuilder text = new StringBuilder();
     private final int charsMax;

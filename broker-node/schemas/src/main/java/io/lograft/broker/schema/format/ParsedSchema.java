@@ -6,9 +6,15 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** A schema with all that it refers to. Immutable, and safe for use by several threads. */
+/**
+ * A parsed Avro, Protobuf or JSON schema with its references resolved. It can validate payloads and check
+ * compatibility. Immutable and thread-safe.
+ */
 public abstract class ParsedSchema {
-    /** A stored schema may come from a registry that checked less, and must stay usable. */
+    /**
+     * Whether a schema is being registered or is already stored. A stored one is parsed leniently, because it may come
+     * from a registry that checked less.
+     */
     public enum Origin {
         NEW,
         STORED
@@ -24,7 +30,7 @@ public abstract class ParsedSchema {
      */
     public abstract String meaning();
 
-    /** The text to store and to serve. It is the one that came, unless clients need another, and has the same meaning. */
+    /** Returns the text to store and serve. That is the submitted text, unless clients need an equivalent form. */
     public abstract String text();
 
     /** How much text this object stands for, without its {@link SharedImports}. */
@@ -56,7 +62,7 @@ public abstract class ParsedSchema {
      */
     public abstract byte[] payloadOf(String json, String typeName) throws IOException;
 
-    /** What keeps this schema from reading the records of {@code writer}, which has the same format. */
+    /** Returns the issues that this schema has in reading records of {@code writer}, which has the same format. */
     protected abstract Findings reading(ParsedSchema writer, Comparison comparison);
 
     public static String digest(String canonical) {

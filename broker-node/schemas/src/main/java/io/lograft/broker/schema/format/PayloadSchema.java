@@ -2,7 +2,7 @@ package io.lograft.broker.schema.format;
 
 import java.io.IOException;
 
-/** A parsed schema, which turns payloads into JSON. Immutable. */
+/** Renders record payloads as JSON, according to one parsed schema. Immutable. */
 public interface PayloadSchema {
     /** The JSON of a payload, and the name of its type. */
     record Rendering(String typeName, String json) {}

@@ -1,6 +1,6 @@
 package io.lograft.broker.schema.format;
 
-/** The parts of a record that can have a schema. */
+/** Selects a record's key or its value, each of which can have a schema. */
 public enum RecordPart {
     KEY("__key_schema_id"),
     VALUE("__value_schema_id");

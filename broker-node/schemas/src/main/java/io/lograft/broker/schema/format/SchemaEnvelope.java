@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
  * @param afterIdInHeader the rest of the header; null if the id is a prefix
  */
 public record SchemaEnvelope(int number, UUID guid, ByteBuffer afterIdInHeader, ByteBuffer payload) {
-    /** Those of the dead letters of queues, of Kafka Connect and of Kafka Streams. */
+    /** The headers that name a dead letter's original topic, for queues, Kafka Connect and Kafka Streams. */
     private static final Set<String> ORIGIN_HEADERS =
             Set.of("__dlq.errors.topic", "__connect.errors.topic", "__streams.errors.topic");
 
@@ -36,7 +36,7 @@ public record SchemaEnvelope(int number, UUID guid, ByteBuffer afterIdInHeader, 
     private static final VarHandle BIG_ENDIAN_INT =
             MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
-    /** Empty if the part names no schema. */
+    /** Splits a key or value into schema id and payload. Returns empty if it has no schema id. */
     public static Optional<SchemaEnvelope> of(RecordPart part, ByteBuffer bytes, List<RecordHeader> headers) {
         for (int index = headers.size() - 1; index >= 0; index--) {
             RecordHeader header = headers.get(index);
@@ -79,7 +79,7 @@ public record SchemaEnvelope(int number, UUID guid, ByteBuffer afterIdInHeader, 
         return bytes.slice(bytes.position() + PREFIX_BYTES, bytes.remaining() - PREFIX_BYTES);
     }
 
-    /** A payload behind the number of its schema. */
+    /** Returns the payload prefixed with the magic byte and the schema id. */
     public static byte[] prefixed(int number, byte[] payload) {
         return ByteBuffer.allocate(PREFIX_BYTES + payload.length)
                 .put(NUMBER)

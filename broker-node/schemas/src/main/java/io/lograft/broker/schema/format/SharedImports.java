@@ -1,6 +1,6 @@
 package io.lograft.broker.schema.format;
 
-/** Lets the schemas that import the same file use one parsed form of it. */
+/** Caches parsed schema references, so that schemas which import the same file share one parsed form. */
 public interface SharedImports {
     SharedImports NONE = new SharedImports() {
         @Override

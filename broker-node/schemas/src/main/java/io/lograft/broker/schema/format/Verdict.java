@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Whether one of two schemas reads the records of the other. Each message names the field, the earlier schema and the
- * cure. {@code earlierName} is how they call that schema, such as {@code version 3}.
+ * The result of a backward or forward compatibility check between two schemas. Each message names the field, the
+ * earlier schema and a fix. {@code earlierName} is that schema's name in messages, such as {@code version 3}.
  *
  * @param warnings changes that are compatible, but give old records another meaning
  */
@@ -45,7 +45,7 @@ public record Verdict(List<String> refusals, List<String> warnings) {
         return refusals.isEmpty();
     }
 
-    /** Both verdicts together. */
+    /** Combines both results. */
     public Verdict and(Verdict other) {
         return new Verdict(joined(refusals, other.refusals), joined(warnings, other.warnings));
     }

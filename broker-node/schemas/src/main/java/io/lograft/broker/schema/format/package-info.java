@@ -1,13 +1,13 @@
 /**
- * What Avro, Protobuf and JSON Schema mean: when two schemas are the same, when one reads the records of another, and
- * whether a payload fits.
+ * The common interfaces of Avro, Protobuf and JSON Schema: schema equivalence, compatibility checks and payload
+ * validation.
  *
  * <p>Start at {@link io.lograft.broker.schema.format.ParsedSchema}, which each format implements in its package.
- * {@link io.lograft.broker.schema.format.Verdict} compares two schemas. {@link
- * io.lograft.broker.schema.format.SchemaEnvelope} finds the schema's id in a record.
+ * {@link io.lograft.broker.schema.format.Verdict} compares two schemas.
+ * {@link io.lograft.broker.schema.format.SchemaEnvelope} finds the schema's id in a record.
  *
  * <p>The package is pure: it uses no thread, clock, file or socket, so no schema makes it fetch a URL. Schemas and
- * payloads are untrusted. Their sizes and depths are limited, and long work is ended by a count of steps. Only the
- * packages below it know the libraries of the formats.
+ * payloads are untrusted. Their sizes and depths are limited, and so is the number of steps of any long computation.
+ * Only the subpackages use the formats' libraries.
  */
 package io.lograft.broker.schema.format;

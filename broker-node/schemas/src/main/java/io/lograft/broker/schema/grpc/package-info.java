@@ -1,2 +1,5 @@
-/** The registry's front for the SDK, the command line and the console. It translates, and decides nothing. */
+/**
+ * The schema registry's gRPC service, for the SDK, the command line and the console. It only translates requests and
+ * responses.
+ */
 package io.lograft.broker.schema.grpc;

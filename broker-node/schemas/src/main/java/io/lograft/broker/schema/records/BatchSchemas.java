@@ -27,7 +27,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Checks the records of one batch by one image of the registry. Pure. */
+/**
+ * Validates the keys and values of one produced batch against their schemas, using one image of the schema registry.
+ * Pure.
+ */
 final class BatchSchemas {
     private final RegistryImage image;
     private final ParsedSchemas parsed;
@@ -65,7 +68,7 @@ final class BatchSchemas {
         private final RecordPart part;
         private final SchemaRules.Part rules;
 
-        /** The records of a batch mostly have one schema. These are about that of the last record. */
+        /** These fields cache the previous record's schema lookup, because a batch usually has a single schema. */
         private SchemaEnvelope lastEnvelope;
 
         private List<Candidate> candidates;

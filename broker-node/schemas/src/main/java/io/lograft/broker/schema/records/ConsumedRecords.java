@@ -27,7 +27,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Reads the stored records as a consumer with the broker's rights. It also sees aborted and open transactions. */
+/**
+ * Scans topics for schema ids with an internal consumer that has the broker's permissions. It also reads aborted and
+ * open transactions.
+ */
 public record ConsumedRecords(Supplier<Lograft> connector, Supplier<ClusterImage> image, MemoryLoans memory)
         implements StoredRecords {
     private static final Duration POLL = Duration.ofMillis(100);

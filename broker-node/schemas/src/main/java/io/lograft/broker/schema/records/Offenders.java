@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts the records that fail validation, by topic and client. Safe for use by several threads. */
+/** Counts the produced records that fail schema validation, by topic and client, for metrics. Thread-safe. */
 final class Offenders {
     static final int SERIES_MAX = 1_000;
 
@@ -47,7 +47,7 @@ final class Offenders {
         counts.merge(series, (long) faults.count(), Long::sum);
     }
 
-    /** Forgets the topics that no longer exist. */
+    /** Returns the counts in Prometheus' text format, after dropping those of deleted topics. */
     synchronized String metrics(Predicate<String> exists) {
         counts.keySet().removeIf(series -> !series.topic.equals(ClientKey.OTHER) && !exists.test(series.topic));
         MetricFamily family = new MetricFamily(Metric.INVALID_RECORDS);

@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds out which schemas the retained records use, by reading them. Safe for use by several threads. */
+/** Finds which schemas the records in topics still use, by scanning them. Thread-safe. */
 public final class RetainedSchemas {
     /** Leaves a request time for the registry itself, within the 30 s that Confluent's clients wait. */
     public static final long READ_MS_MAX = 10_000;
@@ -37,11 +37,11 @@ public final class RetainedSchemas {
     private final UsageIndex index = new UsageIndex();
 
     /**
-     * The topics that keep schemas alive.
+     * The topics that use, or may use, the schemas that were searched for.
      *
-     * @param unread those that could not be read to their end, and may use them too
-     * @param restorable deleted topics that a subject of the schemas is named after
-     * @param unreadCount the records that there was no time for
+     * @param unread topics that could not be read to their end
+     * @param restorable deleted but restorable topics that a subject of the schemas is named after
+     * @param unreadCount the number of records that were not read in time
      */
     public record Holders(
             SortedSet<String> using, SortedSet<String> unread, SortedSet<String> restorable, long unreadCount) {}
@@ -60,8 +60,10 @@ public final class RetainedSchemas {
         this.clock = clock;
     }
 
-    /** Searches all topics, because a record may have a schema of any subject. Those that the subjects are named after come
-     * first, and a find there ends the search. */
+    /**
+     * Returns the topics that use these schemas. It searches all topics, because a record may use any subject's schema.
+     * Topics that the subjects are named after come first, and a match there ends the search.
+     */
     public Holders holdersOf(RegistryImage image, Set<SchemaId> ids) {
         List<String> subjects = ids.stream()
                 .flatMap(id -> image.usesOf(id).stream())

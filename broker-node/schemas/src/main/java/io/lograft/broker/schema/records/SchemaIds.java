@@ -5,11 +5,14 @@ import io.lograft.broker.schema.registry.RegistryRecord.Schema;
 import io.lograft.broker.schema.registry.SchemaId;
 import java.util.List;
 
-/** Says which schemas an id in a record may stand for. The id is a number or a GUID, and has no context. Pure. */
+/**
+ * Resolves the schema id in a record to schemas of the registry. The id is a number or a GUID and names no context, so
+ * it may match several. Pure.
+ */
 final class SchemaIds {
     private SchemaIds() {}
 
-    /** Those of all contexts, with that of the default context first. */
+    /** Returns the matching schemas of all contexts, with the default context first. */
     static List<Schema> candidates(RegistryImage image, String id) {
         return id.contains("-")
                 ? image.schemasWithGuid(id)
@@ -18,7 +21,7 @@ final class SchemaIds {
                         .toList();
     }
 
-    /** Those that the topic's own subject has. If it has none, any of the candidates may be meant. */
+    /** Returns the matching schemas that are registered under this subject, or all matches if there are none. */
     static List<Schema> meant(RegistryImage image, String id, String subject) {
         List<Schema> all = candidates(image, id);
         List<Schema> own = all.stream()

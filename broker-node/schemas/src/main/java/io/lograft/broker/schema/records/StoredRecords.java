@@ -8,7 +8,10 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/** The records of the cluster's topics, those in remote storage too. Blocks, and throws {@link LograftException}. */
+/**
+ * Scans the records of the cluster's topics, including those in remote storage, for the schema ids that they use. The
+ * methods block, and throw {@link LograftException}.
+ */
 public interface StoredRecords {
     /**
      * The offsets of a partition.

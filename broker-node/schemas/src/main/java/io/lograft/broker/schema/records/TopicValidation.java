@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** Validates produced records by this broker's copy of the registry. */
+/** Validates produced records against their schemas, using this broker's copy of the schema registry. */
 public final class TopicValidation implements SchemaValidation {
     /** A producer is told to send again after this time, long before its request times out. */
     private static final long CATCH_UP_MS_MAX = 2_000;
@@ -62,7 +62,7 @@ public final class TopicValidation implements SchemaValidation {
         offenders.count(topic, sender, rules, faults);
     }
 
-    /** In the text format of Prometheus, for the topics that exist. */
+    /** Returns the violation counts of existing topics, in Prometheus' text format. */
     public String metrics(Predicate<String> exists) {
         return offenders.metrics(exists);
     }

@@ -11,8 +11,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Remembers how far each partition was read, and the last offset of each schema id in it. So a search that runs out of
- * time continues with the next request, and a later one reads only new records. Pure, and for one thread at a time.
+ * Caches the results of scanning topics for schema ids: how far each partition was read, and the last offset of each
+ * id. A search that times out continues with the next request, and a later one reads only new records. Pure; used by
+ * one thread at a time.
  */
 final class UsageIndex {
     static final int IDS_PER_PARTITION_MAX = 10_000;
@@ -92,7 +93,10 @@ final class UsageIndex {
                 .filter(known -> known.history.equals(extent.history()));
     }
 
-    /** Compaction removes records without moving the start, so what was found there does not stay true. */
+    /**
+     * Discards the results for compacted partitions that have matches, because compaction can remove those records
+     * without moving the log start.
+     */
     void forgetFindsInCompacted(List<Extent> extents) {
         extents.stream()
                 .filter(extent -> extent.isCompacted() && uses(extent).findAny().isPresent())

@@ -10,9 +10,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Compares a new schema with versions of a subject, as that subject's settings demand. */
+/**
+ * Checks a new schema against the existing versions of a subject, according to the subject's compatibility settings.
+ */
 public record CompatibilityCheck(RegistryImage image, SubjectName subject, ParsedSchemas parsed) {
-    /** What a registration would find. A schema that the subject has already is compatible. */
+    /**
+     * Returns the result that registering the schema would have. A schema that the subject already has is compatible.
+     */
     public Verdict ofRegistration(SchemaDefinition asked) {
         SchemaDefinition definition = understood(asked);
         return SchemaSearch.byContent(image, liveVersions(), definition, parsed).isPresent()
@@ -55,7 +59,7 @@ public record CompatibilityCheck(RegistryImage image, SubjectName subject, Parse
                 || group.equals(SchemaMetadata.property(image.describe(version).definition(), key.orElseThrow()));
     }
 
-    /** A request that has only metadata or rules means the schema of the last version. */
+    /** Normalizes the requested schema. A request with only metadata or rules gets the text of the latest version. */
     SchemaDefinition understood(SchemaDefinition asked) {
         SchemaDefinition own = SchemaSearch.normalized(image, subject.context(), asked);
         if (!own.text().isEmpty() || (own.metadata().isEmpty() && own.ruleSet().isEmpty())) {

@@ -1,6 +1,9 @@
 package io.lograft.broker.schema.registry;
 
-/** Which earlier versions a new schema must get along with, and in which direction. */
+/**
+ * The compatibility level of a schema registry subject: which earlier versions a new schema is checked against, and in
+ * which direction.
+ */
 enum CompatibilityLevel {
     NONE,
     BACKWARD,

@@ -7,15 +7,15 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Changes the settings of a subject or a context.
+ * A request to change the settings, such as compatibility or mode, of a schema registry subject or context.
  *
- * @param changes a setting with an empty value is removed
- * @param isForced the mode IMPORT may be entered although there are subjects
+ * @param changes the new values; an empty value removes the setting
+ * @param isForced true to allow entering IMPORT mode although there are subjects
  */
 public record ConfigChange(SubjectName owner, Map<String, String> changes, boolean isForced) {
     private static final int VALUE_CHARS_MAX = 1_000;
 
-    /** Answers with the owner's former settings. */
+    /** Decides the change. The response is the owner's previous settings. */
     public RegistryDecision<Map<String, String>> decide(RegistryImage image) {
         Map<String, String> former = image.settingsOf(owner);
         RegistryRecord.Config next = appliedTo(former);

@@ -3,7 +3,7 @@ package io.lograft.broker.schema.registry;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
-/** An immutable map from keys to sorted sets. */
+/** An immutable map from keys to sorted sets, used for the indexes of {@link RegistryImage}. */
 record ImageIndex<K extends Comparable<K>, V extends Comparable<V>>(TreePMap<K, TreePSet<V>> sets) {
     static <K extends Comparable<K>, V extends Comparable<V>> ImageIndex<K, V> empty() {
         return new ImageIndex<>(TreePMap.<K, TreePSet<V>>empty());

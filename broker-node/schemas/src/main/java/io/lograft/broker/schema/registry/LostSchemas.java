@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Finds what an unclean election has taken from the log. Records in topics may have the lost ids, so those must keep
- * their schemas. An id counts as lost if it lies above the highest one that the log has.
+ * Finds the schemas that an unclean election has dropped from {@code __schemas}, and builds the records that restore
+ * them. Records in topics may still use their ids. An id counts as lost if it is above the highest one in the log.
  *
- * @param remembered what a broker had read before the election
+ * @param remembered the registry as this broker had read it before the election
  */
 public record LostSchemas(RegistryImage remembered) {
     public static final LostSchemas NONE = new LostSchemas(RegistryImage.EMPTY);

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Keeps the parsed schemas that were used last, within a size. An import counts once however many of them share it, and
- * leaves with the last of them. Safe for use by several threads, and no lock is held while a schema is parsed.
+ * A size-limited LRU cache of parsed schemas. A shared import is counted once, and is evicted with the last schema that
+ * uses it. Thread-safe, and no lock is held while a schema is parsed.
  *
  * <p>Guava's cache gives each entry a fixed weight, so it cannot count a shared import once.
  */

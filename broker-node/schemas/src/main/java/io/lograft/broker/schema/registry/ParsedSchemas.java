@@ -19,20 +19,23 @@ import java.util.WeakHashMap;
 import java.util.stream.Stream;
 
 /**
- * Parses schemas together with the versions that they refer to, and keeps those that were used last. The result does
- * not depend on what is kept. Safe for use by several threads.
+ * Parses the registry's schemas together with their references, and caches the recently used ones. The cache never
+ * affects a result. Thread-safe.
  */
 public final class ParsedSchemas {
 
     private static final int CHARS_MIN = 2 << 20;
 
-    /** An import can give a version another schema, so a meaning holds only for the same references. */
+    /**
+     * A cached fingerprint. It is valid only for the same references, because an import can give a version another
+     * schema.
+     */
     private record Meaning(List<SchemaSource> references, String digest) {}
 
     private final ParsedCache kept;
     private final Map<RegistryRecord.Schema, Meaning> meanings = Collections.synchronizedMap(new WeakHashMap<>());
 
-    /** Keeps as much as the smallest broker does. */
+    /** Creates a parser with the minimum cache size. */
     public ParsedSchemas() {
         this(0);
     }
@@ -51,7 +54,9 @@ public final class ParsedSchemas {
         }
     }
 
-    /** Empty for a schema that cannot be parsed, which equals others only by its text. */
+    /**
+     * Returns a schema's fingerprint. It is empty for an unparsable schema, which then equals others only by its text.
+     */
     String meaningOf(RegistryImage image, RegistryRecord.Schema schema) {
         try {
             List<SchemaSource> references =

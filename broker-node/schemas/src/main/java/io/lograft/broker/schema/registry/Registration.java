@@ -18,11 +18,11 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Adds a schema to a subject, unless that has it already.
+ * A request to register a schema under a subject. It adds a version unless the subject already has that schema.
  *
- * @param id the id that the schema is to get in the mode IMPORT, or else 0
- * @param version the same for its version, where 0 means the next. With {@link SchemaVersion#LATEST}, a schema
- *     that only an older version has gets a new one
+ * @param id the id to assign in IMPORT mode, or else 0
+ * @param version the version to assign in IMPORT mode, or 0 for the next. With {@link SchemaVersion#LATEST}, a schema
+ *     that only an older version has gets a new version
  */
 public record Registration(SubjectName subject, SchemaDefinition asked, int id, int version) {
     /** The deletion of a subject must fit into one batch. */
@@ -32,7 +32,7 @@ public record Registration(SubjectName subject, SchemaDefinition asked, int id, 
         this(subject, asked, 0, 0);
     }
 
-    /** Answers with the version that has the schema. */
+    /** Decides the registration. The response is the version that has the schema. */
     public RegistryDecision<SchemaVersion> decide(RegistryImage image, ParsedSchemas parsed) {
         subject.checkSubject();
 
@@ -96,7 +96,7 @@ public record Registration(SubjectName subject, SchemaDefinition asked, int id, 
         }
     }
 
-    /** The versions that the request is content with, if one of them has its schema. */
+    /** Returns the existing versions that would satisfy the request if they have its schema. */
     private List<Version> satisfying(List<Version> live, SchemaDefinition definition, SubjectSettings settings) {
         boolean namesLaterNumber = !live.isEmpty()
                 && SchemaMetadata.property(definition, SchemaMetadata.VERSION)

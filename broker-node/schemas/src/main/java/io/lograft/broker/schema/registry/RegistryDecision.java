@@ -3,8 +3,8 @@ package io.lograft.broker.schema.registry;
 import java.util.List;
 
 /**
- * What a request changes, and its answer. Both hold only if the records are appended right after those of the image
- * that they were decided on.
+ * The outcome of a schema registry write: the records to append, and the response. Both are valid only if the records
+ * directly follow those of the image on which they were decided.
  */
 public record RegistryDecision<T>(List<RegistryRecord> records, T answer) {
     /** Every broker keeps the whole registry in memory. */

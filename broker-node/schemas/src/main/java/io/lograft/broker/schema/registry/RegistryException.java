@@ -1,6 +1,9 @@
 package io.lograft.broker.schema.registry;
 
-/** Carries a refusal to the front that answers it. It has no stack trace, as clients can cause any number. */
+/**
+ * Thrown when the schema registry rejects or fails a request. The REST and gRPC layers turn it into an error response.
+ * It has no stack trace, because clients can cause any number of them.
+ */
 public final class RegistryException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -17,7 +20,7 @@ public final class RegistryException extends RuntimeException {
         this.unreadCount = unreadCount;
     }
 
-    /** The same refusal, which may end once a search has read so many more records. */
+    /** Returns a copy with the number of records that a topic scan has yet to read. A retry may succeed once it has. */
     public RegistryException withUnread(long count) {
         return new RegistryException(fault, getMessage(), count);
     }

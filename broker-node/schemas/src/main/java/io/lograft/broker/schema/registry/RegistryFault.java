@@ -2,7 +2,7 @@ package io.lograft.broker.schema.registry;
 
 import io.lograft.model.ErrorCode;
 
-/** Why the registry refuses a request, with the code of Confluent's REST API and that of the gRPC API. */
+/** The errors of the schema registry, each with its code in Confluent's REST API and in the gRPC API. */
 public enum RegistryFault {
     BAD_REQUEST(400, ErrorCode.INVALID_REQUEST),
     NO_SUBJECT(40401, ErrorCode.UNKNOWN_SCHEMA),
@@ -34,7 +34,7 @@ public enum RegistryFault {
         this.code = code;
     }
 
-    /** Its first three digits are the HTTP status. */
+    /** Returns Confluent's error code, whose first three digits are the HTTP status. */
     public int restCode() {
         return restCode;
     }

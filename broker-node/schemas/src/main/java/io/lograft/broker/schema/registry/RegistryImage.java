@@ -17,14 +17,17 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.pcollections.TreePMap;
 
-/** The registry's state: what the records of {@code __schemas} add up to, with indexes. Immutable. */
+/**
+ * An immutable, indexed snapshot of the schema registry's schemas, versions and settings, built from the records of
+ * {@code __schemas}.
+ */
 public final class RegistryImage {
     public static final RegistryImage EMPTY = new RegistryImage();
 
-    /** Stands in the place of a context for the ids that a {@link SchemaIdJump} has skipped. */
+    /** The pseudo-context that records the ids skipped by a {@link SchemaIdJump}. */
     static final String ALL_CONTEXTS = "*";
 
-    /** What an entry counts beside its texts, for its objects and its places in the indexes. */
+    /** The overhead of an entry beyond its texts, for its objects and index entries. */
     private static final int ENTRY_BYTES = 400;
 
     // Only apply() assigns these, in a copy that is not shared yet.
@@ -183,14 +186,14 @@ public final class RegistryImage {
         return Optional.ofNullable(versions.get(name));
     }
 
-    /** Ascending, with the softly deleted ones. */
+    /** Returns a subject's versions in ascending order, including soft-deleted ones. */
     public List<Version> versionsOf(SubjectName subject) {
         return List.copyOf(
                 versions.subMap(new VersionName(subject, 0), true, new VersionName(subject, Integer.MAX_VALUE), true)
                         .values());
     }
 
-    /** By context, subject and number, with the softly deleted ones. */
+    /** Returns all versions, including soft-deleted ones, ordered by context, subject and number. */
     public Stream<Version> allVersions() {
         return versions.values().stream();
     }
@@ -200,7 +203,10 @@ public final class RegistryImage {
         return uses.of(id).stream().map(versions::get).toList();
     }
 
-    /** Those of one subject. It takes no longer if thousands of other subjects have the id too. */
+    /**
+     * Returns one subject's versions that have this id. It stays fast even if thousands of other subjects have the id
+     * too.
+     */
     public List<Version> usesOf(SchemaId id, SubjectName subject) {
         return uses
                 .of(id)
@@ -215,7 +221,7 @@ public final class RegistryImage {
         return referrers.of(name);
     }
 
-    /** What is set for exactly this subject or context. */
+    /** Returns the settings of exactly this subject or context, without inherited ones. */
     public Map<String, String> settingsOf(SubjectName owner) {
         return configs.containsKey(owner) ? configs.get(owner).settings() : Map.of();
     }
@@ -262,7 +268,7 @@ public final class RegistryImage {
         };
     }
 
-    /** Records that rebuild this image. Every beginning of the list is a sound registry too. */
+    /** Returns the records that rebuild this image. Every prefix of the list is a consistent registry too. */
     public List<RegistryRecord> toRecords() {
         List<RegistryRecord> records = new ArrayList<>();
         highestIds.forEach((context, id) -> records.add(new RegistryRecord.HighestId(new SchemaId(context, id))));

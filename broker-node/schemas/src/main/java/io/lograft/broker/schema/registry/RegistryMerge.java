@@ -19,10 +19,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Adds the content of another registry with its ids, for an import, a mirror or a restore. It removes no schema, and no
- * mode or compatibility level applies. Merging the same again changes nothing.
+ * Merges the content of another schema registry into this one, preserving its ids, for an import, a mirror or a
+ * restore. It removes no schema, and ignores modes and compatibility levels. Idempotent.
  *
- * @param foreign each version after its schema
+ * @param foreign the other registry's records, with each version after its schema
  */
 public record RegistryMerge(List<RegistryRecord> foreign) {
     private static final Pattern GUID = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
@@ -81,7 +81,10 @@ public record RegistryMerge(List<RegistryRecord> foreign) {
         return RegistryDecision.adding(image, records, new SchemaTransfer.Outcome((int) changedCount, notes));
     }
 
-    /** A reference names a version, so that must have the same schema here as at the source. */
+    /**
+     * Moves away a local version that has this name but another id. References use version names, so a name must mean
+     * the same schema as at the source.
+     */
     private List<RegistryRecord> roomFor(
             Version version, RegistryImage merged, RegistryImage before, List<String> notes) {
         Version present = merged.version(version.name()).orElse(version);
@@ -139,7 +142,7 @@ public record RegistryMerge(List<RegistryRecord> foreign) {
             // The source still has the schema, and so it says which versions the references mean.
             return new Schema(present.id(), present.guid(), foreign.definition(), present.fingerprint());
         }
-        // Only the meaning of an Avro schema includes what it refers to.
+        // Only an Avro schema's fingerprint covers its references.
         boolean refersAlike = own.type().equals(SchemaFormat.AVRO.name())
                 || referredIds(image, present).equals(referredIds(image, foreign));
         ParsedSchemas parsed = new ParsedSchemas();

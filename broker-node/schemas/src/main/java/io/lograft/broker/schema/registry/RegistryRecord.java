@@ -5,7 +5,10 @@ import io.lograft.broker.schema.format.avro.AvroText;
 import io.lograft.model.SchemaDefinition;
 import java.util.Map;
 
-/** A change of the registry's state. Each sets or removes one key, so the log can be compacted. */
+/**
+ * One change of the schema registry's state, as stored in {@code __schemas}. Each sets or removes one key, so the topic
+ * can be compacted.
+ */
 public sealed interface RegistryRecord {
     /**
      * A schema under its id.
@@ -36,13 +39,13 @@ public sealed interface RegistryRecord {
 
     record NoVersion(VersionName name) implements RegistryRecord {}
 
-    /** All settings of a subject or a context. None removes the key. */
+    /** All settings of a subject or a context. An empty map removes the key. */
     record Config(SubjectName owner, Map<String, String> settings) implements RegistryRecord {
         public Config {
             settings = Map.copyOf(settings);
         }
     }
 
-    /** Outlives the schema that had the id, so that no id is given twice. */
+    /** The highest id that a context has assigned. It outlives its schema, so that no id is reused. */
     record HighestId(SchemaId id) implements RegistryRecord {}
 }

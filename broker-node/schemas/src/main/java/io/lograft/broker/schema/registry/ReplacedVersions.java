@@ -12,10 +12,11 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Frees the name of a version whose subject was deleted and registered again elsewhere.
+ * Moves old schema versions aside when a merge needs their subject and version number, because the subject was deleted
+ * and registered again at the source.
  *
- * <p>Records may still have the old ids. So the old versions move to the subject {@code NAME~replaced-ID}, and the
- * schemas that refer to them follow. Every id then keeps its meaning, and the name can get its new one.
+ * <p>Records may still use the old ids. So the old versions move to the subject {@code NAME~replaced-ID}, and
+ * references to them are rewritten. Every id keeps its schema, and the version number becomes free.
  */
 final class ReplacedVersions {
     private ReplacedVersions() {}

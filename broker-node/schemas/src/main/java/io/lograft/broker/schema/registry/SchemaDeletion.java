@@ -9,10 +9,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Deletes a subject or one of its versions: softly first, and then permanently.
+ * A request to delete a schema registry subject or one of its versions. A soft deletion must precede the permanent one.
  *
  * @param version {@link #WHOLE_SUBJECT}, a number, or {@link SchemaVersion#LATEST}
- * @param isForced even if retained records may use the schema
+ * @param isForced true to delete even if retained records may use the schema
  */
 public record SchemaDeletion(SubjectName subject, int version, boolean isPermanent, boolean isForced) {
     public static final int WHOLE_SUBJECT = 0;
@@ -21,7 +21,7 @@ public record SchemaDeletion(SubjectName subject, int version, boolean isPermane
         this(subject, version, isPermanent, false);
     }
 
-    /** Answers with the numbers of the deleted versions. */
+    /** Decides the deletion. The response lists the deleted version numbers. */
     public RegistryDecision<List<Integer>> decide(RegistryImage image) {
         List<Version> doomed = version == WHOLE_SUBJECT ? ofSubject(image) : List.of(single(image));
         SubjectSettings.of(image, subject).checkWritable(subject);

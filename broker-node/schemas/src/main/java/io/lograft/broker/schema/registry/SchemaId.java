@@ -1,6 +1,6 @@
 package io.lograft.broker.schema.registry;
 
-/** A schema's id. Each context counts its own from 1. */
+/** A schema's id within a context (namespace) of the schema registry. Each context numbers its schemas from 1. */
 public record SchemaId(String context, int number) implements Comparable<SchemaId> {
     @Override
     public int compareTo(SchemaId other) {

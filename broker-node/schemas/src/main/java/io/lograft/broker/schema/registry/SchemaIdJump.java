@@ -4,8 +4,9 @@ import io.lograft.model.SchemaTransfer;
 import java.util.List;
 
 /**
- * Skips the ids that a lost registry may have given after its last copy, because records and serializers may still have
- * them. It holds for all contexts, also for those that the copy lacks. Needs metadata version 7.
+ * Advances the schema registry's next id after a restore or failover. The lost registry may have assigned more ids
+ * since its last copy, and records and serializers may still use them. The jump applies to all contexts, even those
+ * that the copy lacks. Needs metadata version 7.
  *
  * @param floor new schemas get ids above it
  */
@@ -19,7 +20,7 @@ public record SchemaIdJump(int floor) {
         return new SchemaIdJump(Math.clamp((reached / STEP + 2L * jumpCount) * STEP, 0, Integer.MAX_VALUE - STEP));
     }
 
-    /** Repeating it changes nothing. */
+    /** Decides the jump. Idempotent. */
     public RegistryDecision<SchemaTransfer.Outcome> decide(RegistryImage image) {
         RegistryRecord skipped = new RegistryRecord.HighestId(new SchemaId(RegistryImage.ALL_CONTEXTS, floor));
         return new RegistryMerge(List.of(skipped)).decide(image);

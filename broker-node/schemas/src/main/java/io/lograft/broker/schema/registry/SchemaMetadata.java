@@ -14,7 +14,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Reads the JSON objects that Confluent's API calls {@code metadata} and {@code ruleSet}. */
+/**
+ * Reads, normalizes and compares a schema's {@code metadata} and {@code ruleSet}, the JSON objects of Confluent's data
+ * contracts.
+ */
 public final class SchemaMetadata {
     /** The property in which a version has its own number. */
     static final String VERSION = "confluent:version";

@@ -17,9 +17,12 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Finds versions and schemas in an image as Confluent's API does, and throws its refusals for what is not there. */
+/**
+ * Looks up schemas and versions in a {@link RegistryImage} by subject, id or content, with the semantics and not-found
+ * errors of Confluent's API.
+ */
 public final class SchemaSearch {
-    /** Which versions a request sees. */
+    /** Whether a request sees live versions, soft-deleted ones, or both. */
     public enum Sight implements Predicate<Version> {
         LIVE,
         WITH_DELETED,
@@ -33,7 +36,7 @@ public final class SchemaSearch {
 
     private SchemaSearch() {}
 
-    /** Ascending, and never empty. */
+    /** Returns a subject's versions in ascending order. Throws if there are none. */
     public static List<Version> versions(RegistryImage image, SubjectName subject, Sight sight) {
         List<Version> versions =
                 image.versionsOf(subject).stream().filter(sight).toList();
@@ -43,7 +46,7 @@ public final class SchemaSearch {
         return versions;
     }
 
-    /** The number may be {@link SchemaVersion#LATEST}. */
+    /** Returns one version, whose number may be {@link SchemaVersion#LATEST}. Throws if it is not found. */
     public static Version version(RegistryImage image, VersionName name, Sight sight) {
         if (name.number() < 1 && name.number() != SchemaVersion.LATEST) {
             throw RegistryFault.INVALID_VERSION.because(
@@ -58,7 +61,7 @@ public final class SchemaSearch {
         });
     }
 
-    /** Of each subject, the newest version that is seen. */
+    /** Returns each subject's newest version that passes the filter. */
     public static Collection<Version> latestOfEach(RegistryImage image, Sight sight) {
         Map<SubjectName, Version> latest = new LinkedHashMap<>();
         image.allVersions()
@@ -91,7 +94,7 @@ public final class SchemaSearch {
                 : Stream.of(subject);
     }
 
-    /** The newest version that has this schema: by its text, or else by its meaning. */
+    /** Returns the newest version that has this schema, matching by text or else by fingerprint. */
     public static Optional<Version> byContent(
             RegistryImage image, List<Version> versions, SchemaDefinition asked, ParsedSchemas parsed) {
         Function<Version, Schema> schemaOf =

@@ -7,9 +7,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A subject in its context. With an empty name it stands for the context itself, which has settings too.
+ * The name of a schema registry subject, qualified by its context (namespace). An empty name stands for the context
+ * itself, which has settings too.
  *
- * @param context begins with a dot, which alone is the default context
+ * @param context begins with a dot; a single dot is the default context
  */
 public record SubjectName(String context, String name) implements Comparable<SubjectName> {
     public static final String DEFAULT_CONTEXT = ".";
@@ -30,7 +31,7 @@ public record SubjectName(String context, String name) implements Comparable<Sub
         return parse(text, DEFAULT_CONTEXT);
     }
 
-    /** The same, for a name that belongs to this context unless it names another. */
+    /** Parses {@code NAME} or {@code :.CONTEXT:NAME}. An unqualified name gets the given context. */
     public static SubjectName parse(String text, String context) {
         Matcher parts = QUALIFIED.matcher(text);
         return parts.matches()
@@ -87,7 +88,7 @@ public record SubjectName(String context, String name) implements Comparable<Sub
         }
     }
 
-    /** For messages. */
+    /** Returns a phrase for messages, such as {@code subject 'orders-value'}. */
     public String title() {
         return isContext() ? "context '" + context + "'" : "subject '" + this + "'";
     }

@@ -6,7 +6,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The settings that apply to a subject: its own, else those of its context, else the global ones, else the defaults. */
+/**
+ * The effective settings of a schema registry subject, such as compatibility and mode. Its own values override those of
+ * its context, then the global ones, then the defaults.
+ */
 public record SubjectSettings(Map<String, String> values) {
     public static final String COMPATIBILITY = "compatibility";
     public static final String MODE = "mode";

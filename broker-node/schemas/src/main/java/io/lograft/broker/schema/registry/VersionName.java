@@ -2,7 +2,7 @@ package io.lograft.broker.schema.registry;
 
 import io.lograft.model.SchemaReference;
 
-/** One version of one subject. */
+/** Identifies a schema registry version by its subject and version number. */
 public record VersionName(SubjectName subject, int number) implements Comparable<VersionName> {
     /** The version that a schema of this context refers to. */
     public static VersionName of(SchemaReference reference, String context) {

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** The paths below {@code /config} and {@code /mode}. Without a subject they mean the context. */
+/**
+ * Handles the schema registry's REST paths under {@code /config} and {@code /mode}. Without a subject, they apply to
+ * the context.
+ */
 record ConfigRoutes(RegistryReads reads, RegistryChanges changes) {
     void addTo(RestRoutes routes) {
         for (String subject : List.of("", "/*")) {

@@ -22,10 +22,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * One request to the REST API, taken apart.
+ * A parsed request to the schema registry's REST API.
  *
- * @param context what the path's prefix {@code /contexts/NAME} names, if it has one
- * @param arguments the segments that stand for the route's stars
+ * @param context the context from the path prefix {@code /contexts/NAME}, if there is one
+ * @param arguments the path segments that match the route's wildcards
  */
 record RestCall(
         Caller caller,
@@ -35,7 +35,7 @@ record RestCall(
         String body) {
     private static final String ALL_CONTEXTS = ":*:";
 
-    /** Ignoring one of these would answer another question than the client has asked. */
+    /** These parameters are rejected, because ignoring them would return a wrong result. */
     private static final Set<String> UNSUPPORTED = Set.of("ruleType", "findTags", "deletedAsNegative", "recursive");
 
     /** A path without its prefix for a context. */
@@ -124,7 +124,7 @@ record RestCall(
         return texts(name).stream().findFirst().orElse("");
     }
 
-    /** Python writes {@code True}. */
+    /** Reads a boolean parameter, ignoring case because Python sends {@code True}. */
     boolean is(String name) {
         return text(name).equalsIgnoreCase("true");
     }

@@ -16,14 +16,17 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** Serves Confluent's REST API. It blocks the request's thread. Safe for use by several threads. */
+/**
+ * Serves the schema registry's Confluent-compatible REST API: it authenticates and routes each request, and formats
+ * errors. It blocks the request's thread. Thread-safe.
+ */
 public final class RestFront implements Routes.Handler {
     /** Room for the largest schema, even with most of its characters escaped. */
     public static final int BODY_BYTES_MAX = 4 << 20;
 
     private static final String CONTENT_TYPE = "application/vnd.schemaregistry.v1+json";
 
-    /** Another site's page can make a browser send none of these types without asking. */
+    /** A browser sends none of these content types across origins without a preflight request. */
     private static final Pattern BODY_TYPE =
             Pattern.compile("(?i)application/(json|octet-stream|vnd\\.schemaregistry(\\.v1)?\\+json)\\s*(;.*)?");
 
@@ -31,7 +34,9 @@ public final class RestFront implements Routes.Handler {
     private final Function<WebRequest, Caller> callers;
     private final UnreadResponses unread;
 
-    /** {@code callers} throws {@link RefusedException} for a client that is not let in. */
+    /**
+     * Creates the handler. {@code callers} authenticates a request, and throws {@link RefusedException} if that fails.
+     */
     public RestFront(
             RegistryReads reads,
             RegistryChanges changes,
@@ -49,7 +54,7 @@ public final class RestFront implements Routes.Handler {
     public WebResponse serve(WebRequest request) {
         try {
             RestCall.Target target = RestCall.Target.of(request.rawPath());
-            // Serializers ask for associations first, and go on only after a 404. So this comes before the sign-in.
+            // Serializers first request associations, and continue only after a 404. So this precedes authentication.
             if (!routes.hasPath(target.segments())) {
                 return error(404, "this registry does not serve " + request.path());
             }

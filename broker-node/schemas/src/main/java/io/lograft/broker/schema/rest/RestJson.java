@@ -19,7 +19,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The registry's values in the JSON of Confluent's API, and back. Unknown fields are ignored, and empty ones left out. */
+/**
+ * Converts schemas, versions and settings to and from the JSON of Confluent's schema registry API. Unknown fields are
+ * ignored, and empty ones omitted.
+ */
 public final class RestJson {
     /** Confluent's API takes {@code compatibility}, but shows it under this name. */
     static final String SHOWN_LEVEL = "compatibilityLevel";
@@ -107,14 +110,14 @@ public final class RestJson {
                 .toList();
     }
 
-    /** Empty for a field that is missing. */
+    /** Returns a string field, or an empty string if it is missing. */
     static String text(JsonObject json, String name) {
         return field(json, name, JsonPrimitive.class, "a string")
                 .map(JsonPrimitive::getAsString)
                 .orElse("");
     }
 
-    /** 0 for a field that is missing. */
+    /** Returns an integer field, or 0 if it is missing. */
     static int number(JsonObject json, String name) {
         String text = text(json, name);
         try {

@@ -6,9 +6,12 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** The table of the REST API. In a path, {@code *} stands for one segment. It is filled before the port opens. */
+/**
+ * Maps the methods and paths of the schema registry's REST API to handlers. In a path, {@code *} matches one segment.
+ * All routes are added before the port opens.
+ */
 final class RestRoutes {
-    /** A route's handler, and the segments that stand for its stars. It returns JSON, or bare text. */
+    /** A matched route: its handler, which returns JSON or plain text, and the segments that matched its wildcards. */
     record Match(Function<RestCall, Object> handler, List<String> arguments) {}
 
     private record Route(String method, List<String> pattern, Function<RestCall, Object> handler) {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The paths below {@code /schemas}, and {@code /contexts}. */
+/** Handles the schema registry's REST paths under {@code /schemas}, and {@code /contexts}. */
 record SchemaRoutes(RegistryReads reads) {
     /** A list of texts could be as large as the whole registry. Confluent's API has the same limit. */
     private static final int TEXTS_MAX = 1_000;

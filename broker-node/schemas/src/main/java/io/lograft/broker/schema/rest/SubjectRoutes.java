@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The paths below {@code /subjects} and {@code /compatibility}. */
+/** Handles the schema registry's REST paths under {@code /subjects} and {@code /compatibility}. */
 record SubjectRoutes(RegistryReads reads, RegistryChanges changes) {
     void addTo(RestRoutes routes) {
         routes.add("GET", "subjects", this::subjects);

@@ -1,7 +1,7 @@
 /**
- * The registry's front for Confluent's REST API, which serializers, connectors and user interfaces speak.
+ * The schema registry's Confluent-compatible REST API, used by serializers, connectors and user interfaces.
  *
- * <p>{@link io.lograft.broker.schema.rest.RestFront} signs the caller in, finds the route and writes errors. The
- * classes named after routes translate one group of paths each, and decide nothing.
+ * <p>{@link io.lograft.broker.schema.rest.RestFront} authenticates the caller, finds the route and writes errors. Each
+ * {@code …Routes} class only translates the requests and responses of one group of paths.
  */
 package io.lograft.broker.schema.rest;

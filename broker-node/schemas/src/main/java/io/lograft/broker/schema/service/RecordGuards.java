@@ -29,11 +29,14 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Judges changes of the registry by the records that topics really have. Safe for use by several threads. */
+/**
+ * Protects the schemas that stored records use. It refuses their permanent deletion, and checks a new schema against
+ * those actually found in a topic. Thread-safe.
+ */
 public record RecordGuards(SchemaStore store, SchemaWork work, RetainedSchemas retained) {
     private static final int NAMES_MAX = 10;
 
-    /** The verdict on a topic's records, and how many of them there was no time for. */
+    /** The result of checking a schema against a topic's records, and how many records were not read in time. */
     public record TopicVerdict(Verdict verdict, long unreadCount) {}
 
     /**
@@ -55,7 +58,10 @@ public record RecordGuards(SchemaStore store, SchemaWork work, RetainedSchemas r
         };
     }
 
-    /** A schema that another subject has too stays, and so do its records' meanings. */
+    /**
+     * Returns the schemas that a decision removes. One that another subject also has stays, so its records remain
+     * readable.
+     */
     private static Set<SchemaId> removedBy(RegistryDecision<?> decision) {
         return decision.records().stream()
                 .flatMap(record ->

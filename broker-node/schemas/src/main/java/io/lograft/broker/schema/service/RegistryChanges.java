@@ -30,7 +30,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes the changes that clients ask for, and writes an audit line for each. Safe for use by several threads. */
+/**
+ * Authorizes, applies and audits clients' changes to the schema registry: registrations, deletions, settings and
+ * imports. Thread-safe.
+ */
 public final class RegistryChanges {
     private static final Logger LOG = LoggerFactory.getLogger(RegistryChanges.class);
 

@@ -31,8 +31,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Answers questions about schemas. A known id is served from memory, even without a leader. All else is answered after
- * reading the log to its end, so it shows every change that any broker has acknowledged. Safe for use by several threads.
+ * Authorizes and serves queries to the schema registry. A known id is served from memory, even if {@code __schemas} has
+ * no leader. Other queries first read that log to its end, so they see every change that any broker has acknowledged.
+ * Thread-safe.
  */
 public record RegistryReads(SchemaStore store, SchemaWork work) {
     /**
@@ -42,7 +43,10 @@ public record RegistryReads(SchemaStore store, SchemaWork work) {
      */
     public record Settings(Map<String, String> own, Map<String, String> effective) {}
 
-    /** The hint may be empty. The answer names the hint if that has the id, or else another subject. */
+    /**
+     * Returns the schema with this id, under the hinted subject if that has the id, or else under another. The hint may
+     * be empty.
+     */
     public SchemaVersion byId(Caller caller, int number, SubjectName hint) {
         Supplier<SchemaVersion> fresh = () -> byId(caller, store.current(), number, hint);
         RegistryImage image = store.image();
@@ -50,7 +54,7 @@ public record RegistryReads(SchemaStore store, SchemaWork work) {
         if (known.isEmpty()) {
             return fresh.get();
         }
-        // A version that this broker has not read yet may give the caller its right, or name another context.
+        // A version that this broker has not read yet may authorize the caller, or name another context.
         SubjectRights rights = new SubjectRights(caller);
         boolean isCertain = image.usesOf(known.get().id()).stream()
                 .filter(rights::maySee)
@@ -74,7 +78,7 @@ public record RegistryReads(SchemaStore store, SchemaWork work) {
         return shown(caller, image, schema, SubjectName.parse(""));
     }
 
-    /** Never empty. */
+    /** Returns the ids with this GUID that the caller may see. Throws if there are none. */
     public List<SchemaId> idsOfGuid(Caller caller, String guid) {
         List<Schema> schemas = visibleWithGuid(caller, store.current(), guid.toLowerCase(Locale.ROOT));
         if (schemas.isEmpty()) {
@@ -128,7 +132,7 @@ public record RegistryReads(SchemaStore store, SchemaWork work) {
         return visible(caller, image, image.allVersions().filter(sight));
     }
 
-    /** The same, with only the newest of each subject. */
+    /** Returns the newest version of each subject that the caller may see. */
     public List<SchemaVersion> latestOfEach(Caller caller, Sight sight) {
         RegistryImage image = store.current();
         return visible(caller, image, SchemaSearch.latestOfEach(image, sight).stream());
@@ -144,7 +148,7 @@ public record RegistryReads(SchemaStore store, SchemaWork work) {
         return store.current().contexts();
     }
 
-    /** Ascending, and never empty. */
+    /** Returns a subject's versions in ascending order. Throws if there are none. */
     public List<SchemaVersion> versions(Caller caller, SubjectName asked, Sight sight) {
         RegistryImage image = store.current();
         SubjectName subject = new SubjectRights(caller).demandBehindAlias(image, Operation.DESCRIBE, asked);
@@ -249,7 +253,10 @@ public record RegistryReads(SchemaStore store, SchemaWork work) {
         return work.run(parsed -> new CompatibilityCheck(image, subject, parsed).against(List.of(version), definition));
     }
 
-    /** Every client needs the settings of a context, so they need no right. */
+    /**
+     * Returns the settings of a subject or context. Those of a context need no permission, because every client needs
+     * them.
+     */
     public Settings settings(Caller caller, SubjectName owner) {
         if (!owner.isContext()) {
             new SubjectRights(caller).demand(Operation.DESCRIBE, owner);
@@ -259,7 +266,7 @@ public record RegistryReads(SchemaStore store, SchemaWork work) {
                 image.settingsOf(owner), SubjectSettings.of(image, owner).values());
     }
 
-    /** An answer of this class with its text in the form that the REST API's parameter {@code format} names. */
+    /** Returns the version with its text in the form that the REST API's {@code format} parameter names. */
     public SchemaVersion inForm(SchemaVersion version, String form) {
         SchemaDefinition definition = version.definition();
         if (!Set.of("PROTOBUF serialized", "AVRO resolved").contains(definition.type() + " " + form)) {

@@ -11,13 +11,13 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * Runs what parses or compares schemas on a few threads of its own, so that it holds up no other request. Safe for use
- * by several threads.
+ * Runs schema parsing and compatibility checks on a small dedicated thread pool with a timeout, so that they delay no
+ * other request. Thread-safe.
  */
 public record SchemaWork(ParsedSchemas parsed, Executor threads) {
     private static final long WORK_MS_MAX = 5_000;
 
-    /** Blocks. Work whose caller has given up is not begun, or is interrupted. */
+    /** Runs a task and waits for it. After the timeout, the task is cancelled or interrupted. */
     <T> T run(Function<ParsedSchemas, T> work) {
         FutureTask<T> task = new FutureTask<>(() -> work.apply(parsed));
         threads.execute(() -> {

@@ -21,7 +21,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** One caller's rights in the registry. Whoever may describe a subject may read its schemas. */
+/**
+ * Authorizes one caller's operations on schema registry subjects. Permission to describe a subject includes reading its
+ * schemas.
+ */
 record SubjectRights(Caller caller) {
     void demand(Operation operation, SubjectName subject) {
         demand(operation, subject.isContext() ? Resource.CLUSTER : resourceOf(operation, subject));
@@ -36,14 +39,14 @@ record SubjectRights(Caller caller) {
         caller.refusal(operation, resource).ifPresent(RefusedException::raise);
     }
 
-    /** The subject behind an alias needs the right too. */
+    /** Resolves an alias, and authorizes the operation on both the alias and its target. */
     SubjectName demandBehindAlias(RegistryImage image, Operation operation, SubjectName asked) {
         SubjectName subject = SubjectSettings.behindAlias(image, asked);
         Stream.of(asked, subject).distinct().forEach(one -> demand(operation, one));
         return subject;
     }
 
-    /** A schema shows what it refers to, so a reference must not reach further than its author may read. */
+    /** Requires read access to all references, because a schema exposes the schemas that it refers to. */
     void demandReferences(RegistryImage image, SubjectName subject, SchemaDefinition definition) {
         definition
                 .references()
@@ -60,7 +63,10 @@ record SubjectRights(Caller caller) {
         }
     }
 
-    /** A schema without a subject, which only an import leaves, needs the right to all subjects. */
+    /**
+     * Authorizes reading a schema. One without a subject, which only an import leaves, needs permission on all
+     * subjects.
+     */
     void demandSchema(RegistryImage image, SchemaId id) {
         List<VersionName> uses = namesOf(image, id);
         Optional<VersionName> seen =

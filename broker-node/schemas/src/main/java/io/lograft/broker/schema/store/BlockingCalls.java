@@ -9,7 +9,10 @@ import io.lograft.model.Failure;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Serves the registry's gRPC calls, which block, each on a virtual thread. Safe for use by several threads. */
+/**
+ * Runs each of the schema registry's blocking gRPC calls on a virtual thread, and responds with BUSY if there are too
+ * many. Thread-safe.
+ */
 public record BlockingCalls(BoundedTasks threads) {
     public <R> void serve(StreamObserver<R> client, Supplier<R> work) {
         Runnable task = () -> Responder.answerLater(

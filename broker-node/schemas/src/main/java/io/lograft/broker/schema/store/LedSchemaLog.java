@@ -34,7 +34,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Serves {@code __schemas} to all brokers while this one leads it. Safe for use by several threads. */
+/**
+ * The gRPC service through which all brokers read and append to {@code __schemas}, the schema registry's log. It serves
+ * only while this broker leads that partition. Thread-safe.
+ */
 public final class LedSchemaLog extends SchemaLogServiceGrpc.SchemaLogServiceImplBase {
     static final int PAGE_BYTES = 1 << 20;
     static final long COMMIT_MS_MAX = 3_000;
@@ -122,7 +125,7 @@ public final class LedSchemaLog extends SchemaLogServiceGrpc.SchemaLogServiceImp
         };
     }
 
-    /** Returns the offset after them. */
+    /** Adds the next entries to the page, and returns the offset after them. */
     private static long addEntries(
             PartitionRuntime partition, long offset, long endOffset, ReadSchemaLogResponse.Builder page) {
         try {

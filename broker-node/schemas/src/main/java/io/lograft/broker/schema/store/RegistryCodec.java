@@ -26,8 +26,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The records of the registry as entries of {@code __schemas}, and back. Compaction compares the bytes of keys, so a
- * key's text must never change: a deleted schema would come back.
+ * Converts the schema registry's records to and from the entries of {@code __schemas} and of backups. The key format
+ * must never change: compaction compares key bytes, so a deleted schema would reappear.
  */
 public final class RegistryCodec {
     private static final SchemaLogValue REMOVED = SchemaLogValue.getDefaultInstance();

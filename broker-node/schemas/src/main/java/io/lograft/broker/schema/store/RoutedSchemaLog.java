@@ -27,9 +27,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Takes each call to the leader of {@code __schemas}, which may be this broker. Safe for use by several threads.
+ * Implements {@link SchemaLog} with gRPC calls to the leader of {@code __schemas}, which may be this broker.
+ * Thread-safe.
  *
- * @param barrier shows that a topic which this broker does not know does not exist
+ * @param barrier confirms that the topic does not exist if this broker does not know it
  */
 public record RoutedSchemaLog(
         CoordinatorTopic topic,

@@ -7,11 +7,12 @@ import io.lograft.proto.v1.ReadSchemaLogRequest;
 import io.lograft.proto.v1.ReadSchemaLogResponse;
 
 /**
- * The topic {@code __schemas} as one broker reaches it. Each call blocks for a limited time and makes one attempt. It
- * throws a {@link RegistryException}, whose fault is {@link RegistryFault#STORE} if another attempt may succeed.
+ * A broker's interface for reading and appending to {@code __schemas}, the schema registry's log. Each call makes one
+ * attempt and blocks for a limited time. A failure is a {@link RegistryException}, with {@link RegistryFault#STORE} if
+ * a retry may succeed.
  */
 public interface SchemaLog {
-    /** A topic that does not exist yet has no records. */
+    /** Reads one page of records. It is empty if the topic does not exist yet. */
     ReadSchemaLogResponse read(ReadSchemaLogRequest request);
 
     /** Creates the topic if needed, and waits for the writers that came earlier. */

@@ -21,9 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A broker's copy of the registry, and its way to change it. A change is decided on the records up to some offset, and
- * appended as one batch at exactly that offset. If another broker came first, it is decided again. So no broker is
- * elected to write, and no id is given twice. Safe for use by several threads.
+ * Keeps a broker's in-memory copy of the schema registry, and writes changes to {@code __schemas} with optimistic
+ * concurrency. A change is decided on the records up to some offset, and appended as one batch at exactly that offset.
+ * If another broker wrote first, it is decided again. So no writer is elected, and no id is assigned twice.
+ * Thread-safe.
  */
 public final class SchemaStore {
     private static final Logger LOG = LoggerFactory.getLogger(SchemaStore.class);
@@ -58,7 +59,7 @@ public final class SchemaStore {
         this.clock = clock;
     }
 
-    /** What this broker has read. It never blocks, and may lack the last second's changes through other brokers. */
+    /** Returns the local copy without blocking. It may lack changes made through other brokers in the last second. */
     public RegistryImage image() {
         return copy.image();
     }
@@ -93,7 +94,10 @@ public final class SchemaStore {
         }
     }
 
-    /** Returns the answer once the decision's records are committed. The rule may be asked several times. */
+    /**
+     * Applies a change, and returns its response once its records are committed. The rule may be evaluated several
+     * times.
+     */
     public <T> T change(Function<RegistryImage, RegistryDecision<T>> rule) {
         Change<T> change = new Change<>(rule, current());
         if (!change.decision.records().isEmpty()) {
@@ -104,7 +108,7 @@ public final class SchemaStore {
         return change.decision.answer();
     }
 
-    /** One change on its way into the log. */
+    /** One pending change, with its state across retries. */
     private final class Change<T> {
         private final Function<RegistryImage, RegistryDecision<T>> rule;
         private RegistryImage decidedOn;
@@ -121,7 +125,7 @@ public final class SchemaStore {
         @SuppressWarnings("ReferenceEquality") // An image without new records is the same object.
         int attempt(long untilMs) {
             Copy now = beginTurn(untilMs);
-            // An append whose answer was lost may have succeeded. Deciding again would refuse a deletion.
+            // An append whose response was lost may have succeeded. Deciding again would refuse a deletion.
             if (wasSent && decision.records().stream().allMatch(now.image()::has)) {
                 return endTurn();
             }

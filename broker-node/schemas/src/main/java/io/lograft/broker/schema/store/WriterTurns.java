@@ -4,8 +4,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets the brokers that write schemas take turns. Without them the leader's own writes would always come first, as it
- * learns of each commit before the others do. Safe for use by several threads.
+ * Gives brokers first-come, first-served turns at appending to {@code __schemas}. Otherwise the leader's own writes
+ * would always win, because it learns of each commit first. Thread-safe.
  */
 final class WriterTurns {
     /** A writer that has died holds up the others this long. One that is only slow has to decide again. */

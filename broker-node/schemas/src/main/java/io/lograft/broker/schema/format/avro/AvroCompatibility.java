@@ -14,10 +14,10 @@ import java.util.stream.Stream;
 import org.apache.avro.Schema;
 
 /**
- * Avro's rules of schema resolution.
+ * Checks whether one Avro schema can read the records of another, by Avro's schema resolution rules.
  *
- * <p>The verdicts are those of Avro's {@code SchemaCompatibility}, and a test holds that. That class names fields by
- * number, overlooks logical types, and can need memory that doubles with each level of a schema.
+ * <p>A test ensures that the results match Avro's {@code SchemaCompatibility}. That class is not used because it names
+ * fields by number, ignores logical types, and can need memory that doubles with each level of a schema.
  */
 final class AvroCompatibility {
     /** The other types that each type reads. */

@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.avro.Schema;
 
-/** An Avro schema. Its meaning has all properties, because Parsing Canonical Form drops defaults and logical types. */
+/**
+ * A parsed Avro schema. Its fingerprint covers all properties, because Avro's Parsing Canonical Form drops defaults and
+ * logical types.
+ */
 public final class AvroSchema extends ParsedSchema implements PayloadSchema {
     private final String text;
     private final Schema root;

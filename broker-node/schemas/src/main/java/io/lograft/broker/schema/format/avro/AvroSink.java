@@ -3,7 +3,10 @@ package io.lograft.broker.schema.format.avro;
 import java.io.IOException;
 import org.apache.avro.Schema;
 
-/** Takes the values that {@link AvroPayloads} reads. The methods do nothing, which is all that a check needs. */
+/**
+ * Receives the values that {@link AvroPayloads} reads from an Avro payload. The default methods do nothing, which is
+ * enough for validation.
+ */
 interface AvroSink {
     AvroSink NONE = new AvroSink() {};
 

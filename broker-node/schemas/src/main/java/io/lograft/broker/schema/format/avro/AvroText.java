@@ -16,7 +16,10 @@ import org.apache.avro.ParseContext;
 import org.apache.avro.Schema;
 import org.apache.avro.util.SchemaResolver;
 
-/** Parses the text of Avro schemas. Avro's library for Java takes more than those of other languages, which this undoes. */
+/**
+ * Parses Avro schemas with their references. It removes or rejects what only Avro's Java library accepts, such as
+ * comments, so that clients in other languages can use the schemas.
+ */
 public final class AvroText {
     private static final Pattern STRING_OR_COMMENT =
             Pattern.compile("(?s)\"(?:[^\"\\\\]++|\\\\.)*+\"?|//[^\\r\\n]*+|/\\*.*?(?:\\*/|\\z)");
@@ -47,7 +50,10 @@ public final class AvroText {
                         found.group().startsWith("\"") ? "$0" : found.group().replaceAll("[^\\r\\n]", ""));
     }
 
-    /** The result uses the very types of the shared imports. Empty if stand-ins remain, which only copying removes. */
+    /**
+     * Parses a schema that reuses the type objects of the cached imports. Returns empty if placeholders remain, which
+     * only copying resolves.
+     */
     static Optional<Schema> linked(String text, List<SchemaSource> references, Origin origin, SharedImports shared)
             throws InvalidSchemaException {
         List<Schema> known = new ArrayList<>();
@@ -74,7 +80,10 @@ public final class AvroText {
         return own.isLinked() ? Optional.of(own.root) : Optional.empty();
     }
 
-    /** Also finds a type that is defined after its use. The result has copies of the imported types. */
+    /**
+     * Parses a schema with its own copies of the imported types. This also resolves a type that is defined after its
+     * use.
+     */
     static Schema copied(String text, List<SchemaSource> references, Origin origin) {
         Schema.Parser parser = origin == Origin.NEW
                 ? new Schema.Parser()

@@ -26,8 +26,8 @@ import java.util.UUID;
 import org.apache.avro.Schema;
 
 /**
- * Avro's values in JSON that people read: times in ISO 8601, decimals as numbers, and other bytes in base64. A
- * union shows as the value of its branch.
+ * Converts Avro values to readable JSON, and scalar values back. Times are in ISO 8601, decimals are numbers, and other
+ * bytes are base64. A union appears as the value of its branch.
  */
 final class AvroValues implements AvroSink {
     /** Printing a number takes more than linear time. */

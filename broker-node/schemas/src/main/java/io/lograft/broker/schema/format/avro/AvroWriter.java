@@ -18,7 +18,10 @@ import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.io.Encoder;
 import org.apache.avro.io.EncoderFactory;
 
-/** Encodes the JSON that {@link AvroValues} writes. A union takes the first branch that its value fits. */
+/**
+ * Encodes JSON, in the form that {@link AvroValues} writes, as binary Avro. A union takes the first branch that matches
+ * its value.
+ */
 final class AvroWriter {
     /** Unions within unions are tried again for each branch of the outer one. */
     private static final int STEPS_FREE = 100_000;

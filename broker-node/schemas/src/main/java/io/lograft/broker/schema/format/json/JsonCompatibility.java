@@ -17,8 +17,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Whether one JSON Schema accepts the documents of another. Each condition of the reader must follow from those of the
- * writer together. This class takes the branches of both apart, until {@link JsonKeywords} can compare plain schemas.
+ * Checks whether a reader JSON Schema accepts the documents of a writer schema. Each constraint of the reader must be
+ * implied by the writer's constraints. This class splits the unions of both, until {@link JsonKeywords} can compare
+ * plain schemas.
  */
 final class JsonCompatibility {
     /** The branches of a choice, also by their {@link JsonShape#marks}. */
@@ -56,7 +57,7 @@ final class JsonCompatibility {
         return found;
     }
 
-    /** The demand has one part. */
+    /** Checks that the writer implies one constraint of the reader. */
     private Findings follows(JsonShape demand, JsonShape writer) {
         if (writer.allowsNothing()) {
             return Findings.NONE;
@@ -94,7 +95,10 @@ final class JsonCompatibility {
                 .toList();
     }
 
-    /** Tries the branches first that share the writer's rarest mark, so that a large union is not searched. */
+    /**
+     * Checks that some branch of the reader's union accepts the writer. Branches that share its rarest discriminator
+     * come first, which avoids searching a large union.
+     */
     private Findings readBySome(JsonShape choice, JsonShape writer) {
         Union union = unions.computeIfAbsent(choice, JsonCompatibility::union);
         List<JsonShape> likely = writer.marks()

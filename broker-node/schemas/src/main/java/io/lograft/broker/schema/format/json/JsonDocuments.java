@@ -13,11 +13,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A JSON Schema and what it uses of its references, as one document of draft 2020-12. Each {@code $ref} points into a
- * table of targets, so nothing that reads it has a URL to fetch.
+ * A JSON Schema bundled with the used parts of its references into one draft 2020-12 document. Each {@code $ref} points
+ * into a local table of targets, so no URL ever needs fetching.
  *
  * @param start the pointer to the schema itself
- * @param chars about the size of its text
+ * @param chars the approximate size of its text
  */
 record JsonDocuments(String start, ObjectNode targets, int chars) {
     static final String POINTER = "#/$defs/";

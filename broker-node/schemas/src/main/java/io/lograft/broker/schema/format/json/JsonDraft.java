@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The versions of JSON Schema, oldest first, and what their keywords are in the newest. */
+/** The drafts of the JSON Schema specification, oldest first. Each can translate its keywords to draft 2020-12. */
 enum JsonDraft {
     V4(
             "draft-04",

@@ -18,10 +18,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Copies what a schema uses into {@link JsonDocuments}. Used once.
+ * Bundles a JSON Schema and the parts of its references that it uses into one {@link JsonDocuments}. Used once.
  *
- * <p>What a dynamic reference means depends on the way to it. So a target is copied once for each set of dynamic anchors
- * that it is reached with, and the copies have only plain references.
+ * <p>The target of a dynamic reference depends on the path to it. So a target is copied once for each set of dynamic
+ * anchors that it is reached with, and the copies have only static references.
  */
 final class JsonJoiner {
     private static final int NAME_CHARS = 16;

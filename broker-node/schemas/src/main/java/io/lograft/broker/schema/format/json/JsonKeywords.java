@@ -11,9 +11,12 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 
-/** Whether the keywords of a reader that is one plain schema follow from the plain parts of a writer. */
+/**
+ * Compares keywords such as type, enum and bounds in a JSON Schema compatibility check. The reader is one schema
+ * without unions or references, and each of its keywords must be implied by the writer's.
+ */
 final class JsonKeywords {
-    /** Confluent's verdicts ignore these, so a change gets only a warning. */
+    /** Confluent's compatibility check ignores these keywords, so a change gets only a warning. */
     private static final List<String> NOT_COMPARED =
             List.of("if", "then", "else", "contains", "minContains", "maxContains", "propertyNames");
 

@@ -13,10 +13,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Compares what two JSON Schemas say of the properties of objects and the items of arrays.
+ * Compares object properties and array items in a JSON Schema compatibility check.
  *
- * <p>An object is open unless {@code additionalProperties} is false. Documents of an open object may have any further
- * property, with any type. That is why a new property does not read them.
+ * <p>An object is open unless {@code additionalProperties} is false. Its documents may then have any further property
+ * with any type, so a reader that declares a new property is incompatible.
  */
 final class JsonMembers {
     private static final String LENIENT = "set the subject's compatibilityPolicy to LENIENT";

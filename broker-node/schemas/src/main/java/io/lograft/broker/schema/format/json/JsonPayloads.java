@@ -16,7 +16,10 @@ import java.io.StringReader;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
-/** Puts the payloads of JSON Schema on one line. Numbers keep their digits. It does not validate by the schema. */
+/**
+ * Renders a JSON Schema payload as single-line JSON, keeping the digits of numbers. It does not validate against the
+ * schema.
+ */
 public final class JsonPayloads implements PayloadSchema {
     @Override
     public SchemaFormat format() {

@@ -26,7 +26,9 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Finds what the references in a JSON Schema stand for, by the names, ids and anchors of its documents. It fetches no URL. */
+/**
+ * Resolves the references in a JSON Schema, using the names, ids and anchors of its documents. It never fetches a URL.
+ */
 final class JsonResources {
     /**
      * A document, or a part of one that has its own id.

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A JSON Schema as the list of conditions that a document must all meet, whether they came from references or from
- * {@code allOf}. {@link JsonShapes} makes one object for each such list, so shapes are compared by identity.
+ * A JSON Schema flattened, for compatibility checks, into the list of constraints that a document must meet, including
+ * those from references and {@code allOf}. {@link JsonShapes} interns these objects, so they are compared by identity.
  *
  * @param plain schemas that have at most one type, and combine no others
  * @param choices schemas whose only keyword is {@code anyOf}
@@ -54,7 +54,7 @@ record JsonShape(JsonShapes maker, List<JsonNode> plain, List<JsonNode> choices)
                 : all("items").findAny().isPresent() ? List.of("array") : types;
     }
 
-    /** For messages. Empty if it has any type. */
+    /** Returns the allowed types for a message, or an empty string if all are allowed. */
     String typeName() {
         List<String> types = types();
         return types.size() == ALL_TYPES.size()
@@ -70,7 +70,7 @@ record JsonShape(JsonShapes maker, List<JsonNode> plain, List<JsonNode> choices)
         return value.isIntegralNumber() ? "integer" : value.getNodeType().name().toLowerCase(Locale.ROOT);
     }
 
-    /** Empty unless it lists its values. */
+    /** Returns the values that {@code const} and {@code enum} allow, or empty without these keywords. */
     Optional<List<JsonNode>> values() {
         return Stream.concat(
                         all("const").map(List::of),
@@ -84,7 +84,10 @@ record JsonShape(JsonShapes maker, List<JsonNode> plain, List<JsonNode> choices)
         return all("properties").flatMap(JsonNode::propertyStream).map(Map.Entry::getKey);
     }
 
-    /** What tells it from the other branches of a union: its whole parts, and each property by name and by schema. */
+    /**
+     * Returns hashes that distinguish this from other branches of a union: of its parts, and of each property's name
+     * and schema.
+     */
     Stream<Integer> marks() {
         return Stream.of(parts(), names(), all("properties").flatMap(JsonNode::propertyStream), all("const"))
                 .flatMap(marks -> marks.map(Object::hashCode));

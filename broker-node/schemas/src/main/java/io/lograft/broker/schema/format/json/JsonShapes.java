@@ -19,7 +19,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Makes the {@link JsonShape}s of one schema, for one comparison. */
+/** Creates and interns the {@link JsonShape} of the subschemas of one JSON Schema, for one compatibility check. */
 final class JsonShapes {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
     private static final List<String> NOT_PLAIN =
@@ -44,7 +44,7 @@ final class JsonShapes {
         return of(Stream.of(schema));
     }
 
-    /** What fits all of these schemas. A missing one allows all. */
+    /** Returns the combined constraints of these schemas. A missing schema allows everything. */
     JsonShape of(Stream<JsonNode> schemas) {
         Map<Integer, JsonNode> parts = new LinkedHashMap<>();
         for (JsonNode schema : reached(schemas, this::demanded)) {
@@ -92,7 +92,7 @@ final class JsonShapes {
                 schema.path("allOf").valueStream());
     }
 
-    /** Those, and the ones that it may have to fit. */
+    /** Returns the subschemas that a document must match, plus those that apply conditionally. */
     private Stream<JsonNode> applied(JsonNode schema) {
         return Stream.of(
                         demanded(schema),

@@ -14,7 +14,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
-/** Reads schemas and payloads so that equal numbers are equal nodes, which keywords such as {@code const} need. */
+/**
+ * Parses JSON schemas and payloads into Jackson trees in which equal numbers are equal nodes, as keywords such as
+ * {@code const} need.
+ */
 final class JsonTrees {
     /** Calculating with 1e999999999 would not end. Such a number becomes a double, as it does for every consumer. */
     private static final int EXPONENT_MAX = 400;

@@ -20,7 +20,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Validates documents with networknt's library, which may load nothing but the drafts that its jar has. */
+/**
+ * Validates JSON documents against a JSON Schema, with networknt's library. The library may load only the metaschemas
+ * in its own jar.
+ */
 final class JsonValidator {
     private static final int STEPS_FREE = 5_000;
     private static final int STEPS_PER_BYTE = 100;

@@ -11,15 +11,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Matches one text by following all ways through a pattern at once. It neither backtracks nor needs a stack that grows
- * with the text. It has look-ahead and look-behind, which RE2J lacks, but no back references.
+ * Matches a JSON Schema regular expression against one text by simulating an NFA. It neither backtracks nor needs a
+ * stack that grows with the text. It supports look-ahead and look-behind, which RE2J lacks, but no back references.
  */
 final class PatternAutomaton {
     private static final int STATES_MAX = 100_000;
     private static final Pattern QUANTIFIER = Pattern.compile("(?:([*+?])|\\{(\\d+)(,?)(\\d*)})\\??");
     private static final int ENDLESS = -1;
 
-    /** The pattern has what this matcher lacks, or needs too many states or steps. */
+    /** Thrown if the pattern uses an unsupported feature, or needs too many states or steps. */
     static final class Unmatchable extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -28,7 +28,10 @@ final class PatternAutomaton {
         }
     }
 
-    /** It takes a character, or tests the position, or only leads on. One that leads nowhere is the end. */
+    /**
+     * An NFA state that consumes a character, tests the position, or has only empty transitions. One without successors
+     * is the accepting state.
+     */
     private static final class Node {
         private final List<Node> next = new ArrayList<>(2);
         private IntPredicate takes;
@@ -183,7 +186,7 @@ final class PatternAutomaton {
         }
     }
 
-    /** Goes as far as it can without a character. Returns the nodes that need one. */
+    /** Follows all transitions that consume no character. Returns the states that need one. */
     private List<Node> follow(Deque<Node> open, int position, BitSet ends) {
         long round = ++roundCount;
         List<Node> taking = new ArrayList<>();

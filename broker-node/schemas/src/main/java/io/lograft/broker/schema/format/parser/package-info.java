@@ -1,2 +1,5 @@
-/** The entry to the three formats. It stands apart so that what they share does not depend on them. */
+/**
+ * The entry point for parsing Avro, Protobuf and JSON schemas. It is a separate package, so that the formats' shared
+ * code does not depend on them.
+ */
 package io.lograft.broker.schema.format.parser;

@@ -17,10 +17,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Makes the {@code Any} fields of one record printable, even if the schema does not import their types.
+ * Resolves the types of a Protobuf record's {@code Any} fields, so that it can be printed as JSON even if the schema
+ * does not import them.
  *
- * <p>Google's own types are known. Any other type gets a stand-in of the same name, whose one field has the bytes. The
- * JSON then shows the type and Base64.
+ * <p>Google's well-known types are built in. Any other type gets a placeholder of the same name with one bytes field,
+ * so the JSON shows the type name and Base64.
  */
 final class PackedMessages {
     private static final String ANY = "google.protobuf.Any";

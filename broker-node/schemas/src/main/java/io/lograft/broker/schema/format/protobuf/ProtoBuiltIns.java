@@ -39,9 +39,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** The files that serializers import without a reference. */
+/** The well-known .proto files of Google and Confluent, which a schema may import without declaring a reference. */
 final class ProtoBuiltIns {
-    /** Those that Google's libraries for Java have. */
+    /** The files that are compiled into Google's Java libraries. */
     static final List<FileDescriptor> COMPILED = List.of(
             AnyProto.getDescriptor(),
             ApiProto.getDescriptor(),
@@ -74,7 +74,10 @@ final class ProtoBuiltIns {
             QuaternionProto.getDescriptor(),
             TimeOfDayProto.getDescriptor());
 
-    /** Those, the features of other languages, and the files of Confluent's serializers. The decimal has two paths. */
+    /**
+     * All built-in files by import path: the compiled ones, other languages' features, and Confluent's. The decimal has
+     * two paths.
+     */
     static final Map<String, FileDescriptor> BY_NAME = known(
             features("c_sharp", "CSharpFeatures", "csharp = 1004", ""),
             features("cpp", "CppFeatures", "cpp = 1000", """

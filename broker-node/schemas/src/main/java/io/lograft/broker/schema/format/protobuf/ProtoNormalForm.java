@@ -24,10 +24,10 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * The one descriptor that a file's text and its compiled form both lead to. It has full names of types, JSON names and
- * encoded options, and no comments.
+ * The canonical descriptor of a Protobuf schema, which is the same whether it came as .proto text or in compiled form.
+ * It has fully qualified type names, JSON names and encoded options, and no comments.
  *
- * @param unknownOptions options of the text that no import defines
+ * @param unknownOptions options in the text that no import defines
  */
 record ProtoNormalForm(FileDescriptorProto descriptor, List<String> unknownOptions) {
     static ProtoNormalForm of(FileDescriptor file, ProtoOptions options) throws InvalidProtocolBufferException {
@@ -91,8 +91,8 @@ record ProtoNormalForm(FileDescriptorProto descriptor, List<String> unknownOptio
     }
 
     /**
-     * Leaves out the file's name, and the order of imports, fields and enums. The order of messages counts, because
-     * records name theirs by its index.
+     * Returns a text that is equal for equivalent schemas. It ignores the file's name, and the order of imports, fields
+     * and enums. The order of messages matters, because records identify theirs by index.
      */
     String meaning() {
         FileDescriptorProto.Builder file = descriptor.toBuilder()

@@ -24,7 +24,10 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The custom options that a file and its imports define. Text has them by name, and a descriptor as unknown fields. */
+/**
+ * Resolves, encodes and prints the custom options that a .proto file and its imports define. Text refers to them by
+ * name, whereas a descriptor holds them as unknown fields.
+ */
 final class ProtoOptions {
     private static final TextFormat.Printer PRINTER =
             TextFormat.printer().escapingNonAscii(false).emittingSingleLine(true);
@@ -34,7 +37,7 @@ final class ProtoOptions {
 
     private final ExtensionRegistry registry = ExtensionRegistry.newInstance();
 
-    /** The full names of the extensions, by each ending of them. */
+    /** The full names of the extensions, by each of their suffixes. */
     private final Map<String, String> byEnding = new HashMap<>();
 
     private final TextFormat.Parser parser;
@@ -150,7 +153,7 @@ final class ProtoOptions {
         }
     }
 
-    /** Each as {@code name = value}. */
+    /** Formats each option as {@code name = value}. */
     List<String> printed(Message options) throws IOException {
         List<String> printed = new ArrayList<>();
         for (Map.Entry<FieldDescriptor, Object> option :

@@ -17,7 +17,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The rules that Protobuf's library for Java leaves to protoc. The libraries of other languages refuse a file that breaks them. */
+/**
+ * Validates a Protobuf schema against the rules that protoc enforces but Protobuf's Java library does not. The
+ * libraries of other languages reject a file that breaks them.
+ */
 final class ProtoRules {
     private static final int INTERNAL_NUMBER_MIN = 19_000;
     private static final int INTERNAL_NUMBER_MAX = 19_999;

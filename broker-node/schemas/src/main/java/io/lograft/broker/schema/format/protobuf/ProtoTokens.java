@@ -8,7 +8,10 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads .proto text as words, numbers, strings and signs. A mistake is an IllegalArgumentException that names its line. */
+/**
+ * Splits .proto text into words, numbers, strings and punctuation. A syntax error is an IllegalArgumentException that
+ * names its line.
+ */
 final class ProtoTokens {
     private static final Pattern GAP = Pattern.compile("(?s)(?:[\\s\\x{FEFF}]++|//[^\\n]*+|/\\*.*?\\*/)*+");
     private static final Pattern TOKEN = Pattern.compile(
@@ -40,7 +43,7 @@ final class ProtoTokens {
         }
     }
 
-    /** Empty at the end. */
+    /** Returns the next token, or an empty string at the end. */
     String peek() {
         return next;
     }
@@ -84,7 +87,7 @@ final class ProtoTokens {
         return next.startsWith("\"") || next.startsWith("'");
     }
 
-    /** In a stored text it may begin with a digit. */
+    /** Reads an identifier. In a stored schema it may begin with a digit. */
     String word() {
         if (!isAtWord() && (isStrict || !next.matches("\\d[\\w.]*"))) {
             throw expected("a name");
@@ -92,7 +95,7 @@ final class ProtoTokens {
         return take();
     }
 
-    /** Words with dots between them, and perhaps one before them. */
+    /** Reads a dotted name, with an optional leading dot. */
     String name() {
         StringBuilder name = new StringBuilder(takes(".") ? "." : "").append(word());
         while (next.startsWith(".") || next.equals("-")) {
@@ -128,7 +131,7 @@ final class ProtoTokens {
         }
     }
 
-    /** Strings that follow each other are one. */
+    /** Reads a string literal, concatenating adjacent ones. */
     ByteString bytes() {
         if (!isAtString()) {
             throw expected("a string");
@@ -165,7 +168,9 @@ final class ProtoTokens {
         }
     }
 
-    /** A rule of protoc that other registries do not have, so that a stored text may break it. */
+    /**
+     * Enforces a rule of protoc for new schemas only. Other registries lack the rule, so a stored schema may break it.
+     */
     void requireOfNew(boolean holds, String rule) {
         if (isStrict && !holds) {
             throw mistake(rule);

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
-/** Which changes of a Protobuf schema keep its records readable. Messages are matched by name, and fields by number. */
+/**
+ * Checks whether one Protobuf schema can read the records of another. Messages are matched by name, and fields by
+ * number.
+ */
 final class ProtobufCompatibility {
     private static final String NEW_FIELD = "keep it as it was, and add a field with a new number";
 

@@ -23,17 +23,20 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The message in a record: its type, which the record names by a path of indexes, and its bytes.
+ * The Protobuf message in a record's key or value: its bytes, and its type, which Confluent's wire format identifies by
+ * a path of message indexes.
  *
- * <p>Serializers disagree about the path. Python's counts the entry types of maps, JavaScript's does not, and KafkaJS
- * writes none. So a record is read in each of these ways, until its bytes fit. Validation demands a path, because
- * all other deserializers fail without one.
+ * <p>Serializers disagree about the path. Python's counts map entry types, JavaScript's does not, and KafkaJS writes
+ * none. So each interpretation is tried until the bytes match. Validation requires a path, because all other
+ * deserializers fail without one.
  */
 record ProtobufMessage(Descriptor type, ByteBuffer bytes) {
     private static final int PATH_MAX = 100;
     private static final String NO_PATH = "it lacks the message index after the schema's id, which deserializers need";
 
-    /** Throws the failure of the likeliest reading if none fits. */
+    /**
+     * Returns the first interpretation that matches the bytes. If none does, throws the failure of the most likely one.
+     */
     static ProtobufMessage fitting(FileDescriptor file, SchemaEnvelope envelope, ProtobufWire.Purpose purpose)
             throws IOException {
         boolean isPrefix = envelope.afterIdInHeader() == null;
@@ -69,7 +72,7 @@ record ProtobufMessage(Descriptor type, ByteBuffer bytes) {
         throw likeliest;
     }
 
-    /** Looks at the bytes only if the path leaves a doubt. */
+    /** Returns the message type. It examines the bytes only if the path is ambiguous or missing. */
     static Descriptor typeOf(FileDescriptor file, SchemaEnvelope envelope) throws IOException {
         List<ProtobufMessage> readings;
         try {

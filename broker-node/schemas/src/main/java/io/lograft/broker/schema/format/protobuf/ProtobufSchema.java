@@ -22,7 +22,10 @@ import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.List;
 
-/** A Protobuf schema. Its JSON is Protobuf's standard JSON, with the field names of the schema and default values. */
+/**
+ * A parsed Protobuf schema. It renders records in Protobuf's standard JSON, keeping the schema's field names and
+ * including default values.
+ */
 public final class ProtobufSchema extends ParsedSchema implements PayloadSchema {
     private static final String FILE_NAME = "default";
 
@@ -69,7 +72,10 @@ public final class ProtobufSchema extends ParsedSchema implements PayloadSchema 
         }
     }
 
-    /** Text cannot say all that a descriptor can, such as an option that no import defines. The descriptor is then kept. */
+    /**
+     * Returns true if the printed text parses back to the same schema. Text cannot express everything, such as an
+     * option that no import defines. The descriptor is then stored instead.
+     */
     private static boolean means(String printed, ProtoNormalForm normal, ProtoFiles imports) throws IOException {
         try {
             FileDescriptor again = imports.link(new SchemaSource(FILE_NAME, printed), Origin.STORED);

@@ -10,18 +10,21 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 
-/** Checks that bytes are a message of a type, without building the message. A failure names its field. */
+/**
+ * Checks that bytes are a valid Protobuf message of a given type, without building the message. An error names its
+ * field.
+ */
 final class ProtobufWire {
     private static final int DEPTH_MAX = 100;
 
-    /** The readers differ in what they can overlook. */
+    /** Why the payload is checked, which determines how strictly. */
     enum Purpose {
         /** Required fields must be there. Extensions pass. */
         VALIDATION,
         /** Only tells which of the schema's messages a record is. */
         NAMING,
 
-        /** JSON would leave extensions out without a word, so they fail. */
+        /** Extensions are rejected, because JSON would silently omit them. */
         DECODING
     }
 

@@ -1,7 +1,7 @@
 /**
- * Protobuf. Start at {@link io.lograft.broker.schema.format.protobuf.ProtobufSchema}.
+ * Protobuf support for the schema registry. Start at {@link io.lograft.broker.schema.format.protobuf.ProtobufSchema}.
  *
- * <p>The classes named {@code Proto…} deal with files: {@code ProtoText} parses one, {@code ProtoFiles} links it, and
- * {@code ProtoPrinter} prints it. Those named {@code Protobuf…} deal with records, and with who can read them.
+ * <p>The classes named {@code Proto…} handle .proto files: {@code ProtoText} parses one, {@code ProtoFiles} links it,
+ * and {@code ProtoPrinter} prints it. Those named {@code Protobuf…} handle payloads and compatibility.
  */
 package io.lograft.broker.schema.format.protobuf;
